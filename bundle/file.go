@@ -10,6 +10,7 @@ import (
 	"slices"
 	"time"
 
+	"coldplane/bundle/archive"
 	"coldplane/bundle/decode/bound"
 	"coldplane/bundle/decode/unpack"
 	"coldplane/internal/text/transcript"
@@ -34,6 +35,8 @@ type File struct {
 	Elided     bool      // the collector left out its middle
 	Concealed  bool      // the collector overwrote texts in it that a Secret or a file holds too
 
+	// Validation is what the collector's validators found before it masked the file, or nil.
+	Validation *archive.Validation
 	// Part selects this node's lines of a log that several nodes share.
 	Part unpack.Part
 

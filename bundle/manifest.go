@@ -35,6 +35,7 @@ func (in *Input) verified(v *archive.Verification, t *memTree) {
 				// An error is set when time ran out, not where a part was left out by plan.
 				n.short = e.Treatment == archive.Truncated && e.Error != ""
 				n.concealed = e.Counts[archive.KnownValue] > 0
+				n.validation = e.Validation
 				n.elided = e.Rule == archive.HeadAndTail
 			}
 			continue

@@ -421,7 +421,7 @@ func (n *Node) file(l *layer, origin, name string, e entry) *File {
 	return &File{
 		Node: n, Input: l.input, Origin: origin, Path: l.path(origin),
 		Resolved: "/" + name, Size: e.size, Mode: e.mode, ModTime: told(e.mtime), ChangeTime: told(e.ctime), UID: e.uid, GID: e.gid, Link: e.link,
-		Refused: e.refused, Cut: e.cut, Short: e.short, Elided: e.elided, Concealed: e.concealed, tree: l.tree, name: name,
+		Refused: e.refused, Cut: e.cut, Short: e.short, Elided: e.elided, Concealed: e.concealed, Validation: e.validation, tree: l.tree, name: name,
 		Part: l.part, pasted: l.mayBePasted(name), edited: e.edited,
 	}
 }

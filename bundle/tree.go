@@ -7,6 +7,7 @@ import (
 	"syscall"
 	"time"
 
+	"coldplane/bundle/archive"
 	"coldplane/bundle/mountinfo"
 )
 
@@ -21,20 +22,21 @@ type tree interface {
 
 // An entry is what a tree knows of a file without reading it.
 type entry struct {
-	name      string // base name
-	size      int64
-	mode      fs.FileMode // type and permission bits
-	mtime     time.Time
-	ctime     time.Time // zero when not known
-	uid, gid  int       // -1 when not known
-	link      string
-	refused   string // why the entry of an archive was not accepted; "" when it was
-	implied   bool   // a directory the archive has files of and no entry for: there may be others in it
-	cut       string // why reading the archive ended inside this file; "" when it did not
-	elided    bool   // the collector left out its middle
-	concealed bool
-	edited    bool // changed in a bundle, or added to it, after the collection
-	short     bool // the collector had no time for its end
+	name       string // base name
+	size       int64
+	mode       fs.FileMode // type and permission bits
+	mtime      time.Time
+	ctime      time.Time // zero when not known
+	uid, gid   int       // -1 when not known
+	link       string
+	refused    string // why the entry of an archive was not accepted; "" when it was
+	implied    bool   // a directory the archive has files of and no entry for: there may be others in it
+	cut        string // why reading the archive ended inside this file; "" when it did not
+	elided     bool   // the collector left out its middle
+	concealed  bool
+	validation *archive.Validation
+	edited     bool // changed in a bundle, or added to it, after the collection
+	short      bool // the collector had no time for its end
 }
 
 // Content is an open file. It may be read at any offset by several goroutines.

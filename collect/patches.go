@@ -26,21 +26,30 @@ func (r *run) patches(ctx context.Context, s *sink) error {
 			s.follow(ctx, dir, smallFile, guess) // the links on the way
 		}
 		s.look(dir)
-		s.takeDir(ctx, target, func(abs string) {
-			switch patched, _ := distro.Patch(path.Base(abs)); patched {
-			case "":
-				if s.look(abs) {
-					r.recordListed(s, abs)
-				}
-			case distro.KubeletPatch:
-				s.take(ctx, abs, smallFile, asPatch(redact.ConfigPatch))
-			default:
-				s.take(ctx, abs, smallFile, asPatch(redact.ManifestPatch))
-			}
-		})
+		r.patchDir(ctx, s, target, 0)
 		err = ctx.Err()
 	}
 	return err
+}
+
+func (r *run) patchDir(ctx context.Context, s *sink, dir string, depth int) {
+	s.takeDir(ctx, dir, func(abs string) {
+		fi, err := r.root.lstat(abs)
+		switch patched, _ := distro.Patch(path.Base(abs)); {
+		case err == nil && fi.IsDir():
+			if s.look(abs); depth < distro.MaxPatchDepth && !allowlist.Forbidden(abs+"/") {
+				r.patchDir(ctx, s, abs, depth+1)
+			}
+		case patched == "":
+			if s.look(abs) {
+				r.recordListed(s, abs)
+			}
+		case patched == distro.KubeletPatch:
+			s.take(ctx, abs, smallFile, asPatch(redact.ConfigPatch))
+		default:
+			s.take(ctx, abs, smallFile, asPatch(redact.ManifestPatch))
+		}
+	})
 }
 
 // asPatch leaves out valid YAML that cannot be masked, such as one with a %YAML directive. Its skeleton would be another patch.

@@ -20,6 +20,7 @@ import (
 	"coldplane/bundle/decode/yamldoc"
 	"coldplane/bundle/redact"
 	"coldplane/internal/evidence/allowlist"
+	"coldplane/internal/evidence/configcheck"
 	"coldplane/internal/evidence/distro"
 )
 
@@ -113,6 +114,7 @@ func (s *sink) take(ctx context.Context, abs string, limit int64, f treatment) {
 		s.record(archive.Entry{Path: entryPath(abs), Treatment: archive.Dropped, Rule: "too-large", Source: sourceOf(abs, fi, "")})
 		return
 	}
+	problems, validated := configcheck.Check(b) // masking makes valid files invalid
 	out, t, rule, err := safely(f, s, abs, fi, b)
 	if err != nil {
 		s.failed1(abs, fi, err)
@@ -125,6 +127,9 @@ func (s *sink) take(ctx context.Context, abs string, limit int64, f treatment) {
 	if e.Treatment == archive.Dropped {
 		s.record(e)
 		return
+	}
+	if validated {
+		e.Validation = configcheck.Record(problems, out)
 	}
 	s.add(e, out)
 }

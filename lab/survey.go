@@ -1,8 +1,10 @@
 package main
 
 import (
+	"context"
 	"fmt"
 	"log"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -11,7 +13,8 @@ import (
 )
 
 func surveyCommand() *cobra.Command {
-	return &cobra.Command{
+	var values bool
+	cmd := &cobra.Command{
 		Use:   "survey VERSION...",
 		Short: "Record the flags, feature gates and APIs of real releases of Kubernetes and etcd",
 		Args:  cobra.MinimumNArgs(1),
@@ -41,6 +44,12 @@ func surveyCommand() *cobra.Command {
 			}
 			for _, version := range versions {
 				log.Printf("asking %s", version)
+				if values {
+					if err := surveyValues(ctx, version); err != nil {
+						return fmt.Errorf("%s: %w", version, err)
+					}
+					continue
+				}
 				answers, err := ask(version)
 				if err == nil {
 					err = answers.Write(version)
@@ -52,4 +61,18 @@ func surveyCommand() *cobra.Command {
 			return nil
 		},
 	}
+	cmd.Flags().BoolVar(&values, "values", false, "record the types, limits and words of the flags instead")
+	return cmd
+}
+
+func surveyValues(ctx context.Context, version string) error {
+	install, names := programs.Install, programs.Components
+	if strings.HasPrefix(version, "3.") {
+		install, names = programs.BuildEtcd, []string{"etcd"}
+	}
+	dir, err := install(ctx, version)
+	if err != nil {
+		return err
+	}
+	return survey.WriteValues(ctx, dir, version, names...)
 }

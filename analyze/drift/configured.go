@@ -13,15 +13,24 @@ import (
 	"coldplane/internal/evidence/masked"
 )
 
-// findConfigured sets Configured, by a comparison with what kubeadm writes for an empty configuration.
-func (c *Component) findConfigured(h render.Host) {
+// compareStock compares the manifest with what kubeadm writes for an empty configuration.
+func (c *Component) compareStock(h render.Host) {
 	empty := kubeadm.ClusterConfiguration{CertificatesDir: kubeadm.DefaultCertificatesDir, ImageRepository: kubeadm.DefaultImageRepository}
 	empty.Networking.ServiceSubnet, empty.Networking.DNSDomain = kubeadm.DefaultServiceSubnet, kubeadm.DefaultDNSDomain
 	empty.Etcd.Local = &kubeadm.LocalEtcd{DataDir: kubeadm.DefaultDataDir}
-	stock := render.Compare(&c.Pod.Pod, c.Pod.Main(), flagsOf(c.Pod), render.Pods(c.Minor, "", &empty, h)[c.Name])
+	c.stock = render.Compare(&c.Pod.Pod, c.Pod.Main(), flagsOf(c.Pod), render.Pods(c.Minor, "", &empty, h)[c.Name])
+}
+
+// Manual reports whether one of Edits may have been made by hand. Otherwise the manifest has what kubeadm writes by itself, and kubeadm-config changes that.
+func (c *Component) Manual(e render.Change) bool {
+	return c.Want == nil || slices.ContainsFunc(c.stock, func(s render.Change) bool { return s.Item == e.Item })
+}
+
+// findConfigured sets Configured.
+func (c *Component) findConfigured() {
 	for _, e := range c.Edits {
 		hidden := e.Have != "" && strings.Contains(e.Have+e.Want, masked.Unknown)
-		own := slices.ContainsFunc(stock, func(s render.Change) bool { return s.Item == e.Item && s.Want == e.Want })
+		own := slices.ContainsFunc(c.stock, func(s render.Change) bool { return s.Item == e.Item && s.Want == e.Want })
 		if e.Want != "" && !hidden && !own {
 			c.Configured = append(c.Configured, e)
 		}

@@ -20,6 +20,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/evidence/masked"
+	"coldplane/internal/model/patchdir"
 )
 
 // Annotations by which kubeadm finds its endpoints.
@@ -55,11 +56,14 @@ type Component struct {
 	// included; nil without a target or when its defaults are not modelled.
 	Rewrites []render.Change
 	Target   *corev1.Pod
+
+	stock []render.Change
 }
 
 // A Node is the comparison of one node.
 type Node struct {
 	Config     *kubeadm.Config
+	Host       render.Host
 	Components []*Component
 	Unknown    []string // components whose minor is not modelled, with the reason
 }
@@ -91,7 +95,7 @@ var OnNode = &analyze.Fact[*Node]{
 		if err != nil {
 			return nil, err
 		}
-		out := &Node{Config: cfg}
+		out := &Node{Config: cfg, Host: host(c.Node(), m)}
 		minor := minorOf(m.Component(staticpod.APIServer))
 		for _, name := range staticpod.Components() {
 			pod := m.Component(name)
@@ -113,16 +117,17 @@ var OnNode = &analyze.Fact[*Node]{
 				}
 				continue
 			}
-			h := host(c.Node(), m)
-			d := &Component{Name: name, Pod: pod, Minor: own, Patched: patchesOf(c.Node(), name)}
+			h := out.Host
+			d := &Component{Name: name, Pod: pod, Minor: own, Patched: patchdir.Of(c.Node()).For(name)}
 			d.compare(cfg, h)
+			d.compareStock(h)
 			if t, ok := releases.Parse(c.Target()); ok && t.Major == 1 && render.Known(t.Minor) {
 				d.Target = d.written(t.Minor, "v"+t.String(), cfg, h)
 				if d.Target != nil {
 					d.Rewrites = render.Compare(&pod.Pod, pod.Main(), flagsOf(pod), d.Target)
 					plain := render.Pods(t.Minor, "v"+t.String(), &cfg.ClusterConfiguration, h)[name]
 					d.comparePatched(plain)
-					d.findConfigured(h)
+					d.findConfigured()
 					if len(d.Patched) == 0 {
 						d.Refused = refused(plain)
 					}

@@ -1,7 +1,6 @@
 package drift
 
 import (
-	"crypto/tls"
 	"path"
 	"regexp"
 	"slices"
@@ -9,8 +8,10 @@ import (
 	"strings"
 	"time"
 
+	"coldplane/analyze/flagfiles"
 	"coldplane/analyze/releases"
 	"coldplane/analyze/staticpod"
+	"coldplane/internal/model/flagvalue"
 )
 
 // HarmlessFlag reports that a component is known to work with a new value of a flag.
@@ -29,16 +30,17 @@ func HarmlessFlag(now, after *staticpod.Pod, name, value string, minor int) bool
 	switch {
 	case name == "audit-log-path":
 		return value == "-" || matches(`/.*\.\w+`, value) && !after.Resolve(after.Main(), value).ReadOnly
-	case name == "audit-policy-file": // the one kind of file that the rules validate
-		return path.IsAbs(value)
+	case name == "audit-policy-file":
+		fault, certain := flagfiles.Read(now.File().Node, after.Resolve(after.Main(), value).HostPath, name).FaultIn(minor)
+		return path.IsAbs(value) && fault == nil && certain
 	case !set && usual != "" && value == usual:
 		return true
-	case name == "tls-min-version" && now.Component() == staticpod.Etcd:
-		return matches(`TLS1\.[23]`, value)
-	case name == "tls-min-version":
-		return matches(`VersionTLS1[0-3]`, value)
-	case strings.HasSuffix(name, "cipher-suites"):
-		return usableCiphers(strings.Split(value, ","))
+	case !flagvalue.Accepts(now.Component(), name, value, minor):
+		return false
+	case matches(anyValue, name):
+		return true
+	case strings.HasSuffix(name, "cipher-suites"): // this one serves HTTP/2 with kubeadm's RSA keys
+		return slices.Contains(strings.Split(value, ","), "TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256")
 	case name == "quota-backend-bytes":
 		return amount(value, "1") >= max(amount(present.Value, "1"), 2<<30)
 	case strings.HasSuffix(name, "-port"), name == "leader-elect-retry-period":
@@ -48,6 +50,15 @@ func HarmlessFlag(now, after *staticpod.Pod, name, value string, minor int) bool
 		return 0.25 <= ratio && ratio <= 10
 	}
 	return false
+}
+
+// anyValue matches the flags of which every value that the program accepts is harmless.
+const anyValue = `(contention-)?profiling|enable-aggregator-routing|audit-log-(compress|format|max\w+)|terminated-pod-gc-threshold|logging-format|log-level|tls-min-version`
+
+// HarmlessIfAccepted reports a flag about which the only doubt is whether the component starts with its value.
+func HarmlessIfAccepted(now *staticpod.Pod, name string) bool {
+	_, hasIssuer := now.Flag("oidc-issuer-url")
+	return matches(anyValue+`|audit-policy-file|audit-log-(truncate|batch)-.*|vmodule|log-format|log-flush-frequency|tracing-config-file|goaway-chance`, name) || strings.HasPrefix(name, "oidc-") && !hasIssuer
 }
 
 // defaultGate reports that an item such as Name=true states a feature gate's default.
@@ -88,32 +99,12 @@ var flagForms = map[string]string{
 	"listen-metrics-urls":             `http://(0\.0\.0\.0|127\.0\.0\.1):2381`,
 	"service-node-port-range":         `([12]\d{4}|30000)-(32767|[45]\d{4})`,
 	"kubelet-preferred-address-types": `InternalIP(,Hostname|,(In|Ex)ternal(IP|DNS))*`,
-	"profiling":                       `true|false`,
-	"enable-aggregator-routing":       `true|false`,
-	"audit-log-compress":              `true|false`,
-	"audit-log-format":                `json|legacy`,
 	"audit-log-mode":                  `batch|blocking`,
-	"audit-log-maxage":                `\d{1,4}`,
-	"audit-log-maxbackup":             `\d{1,4}`,
-	"audit-log-maxsize":               `\d{1,4}`,
 	"event-ttl":                       `[1-9]\d*[mh](0m)?(0s)?`,
-	"terminated-pod-gc-threshold":     `\d{1,6}`,
 	"node-monitor-grace-period":       `[2-9]\ds|[1-9]\d\ds|[1-9]m(0s)?`,
-	"logging-format":                  `text|json`,
 	"v":                               `\d`,
 	"snapshot-count":                  `[1-9]\d{3,5}`,
 	"auto-compaction-mode":            `periodic`,
 	"auto-compaction-retention":       `\d+[hm]?`,
-	"log-level":                       `debug|info|warn|error`,
 	"metrics":                         `basic|extensive`,
-}
-
-// usableCiphers reports that Go knows every suite, and that one serves HTTP/2 with kubeadm's RSA keys.
-func usableCiphers(names []string) bool {
-	known := slices.Concat(tls.CipherSuites(), tls.InsecureCipherSuites())
-	return slices.Contains(names, "TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256") && !slices.ContainsFunc(names, func(name string) bool {
-		return !slices.ContainsFunc(known, func(s *tls.CipherSuite) bool {
-			return s.Name == name || strings.HasSuffix(name, "POLY1305") && s.Name == name+"_SHA256"
-		})
-	})
 }

@@ -10,6 +10,8 @@ import (
 	"strings"
 	"time"
 
+	kubeletv1beta1 "k8s.io/kubelet/config/v1beta1"
+
 	"coldplane/analyze"
 	"coldplane/analyze/kubeadm/render"
 	"coldplane/analyze/kubelet"
@@ -19,6 +21,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/evidence/distro"
 	"coldplane/internal/evidence/masked"
+	"coldplane/internal/model/patchdir"
 )
 
 // A KubeletChange is what kubeadm upgrade does to a kubelet's configuration file, which it
@@ -77,7 +80,7 @@ var Kubelet = &analyze.Fact[*KubeletChange]{
 			return out, nil
 		}
 		plain := typedFields(stored)
-		if stored, err = patchedKubelet(stored, patchesOf(c.Node(), distro.KubeletPatch)); errors.As(err, &out.BadPatch) {
+		if stored, err = patchedKubelet(stored, patchdir.Of(c.Node()).For(distro.KubeletPatch)); errors.As(err, &out.BadPatch) {
 			return out, nil
 		} else if err != nil {
 			return nil, err
@@ -109,7 +112,7 @@ func patchedKubelet(stored *yamlfile.Doc, patches []*bundle.File) (*yamlfile.Doc
 	}
 	doc, err := stored.JSON()
 	if err == nil {
-		doc, err = applyPatches(doc, patches, nil) // none of its lists has a merge key
+		doc, err = applyPatches(doc, patches, kubeletv1beta1.KubeletConfiguration{})
 	}
 	if err != nil {
 		return nil, err

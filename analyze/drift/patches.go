@@ -1,62 +1,34 @@
 package drift
 
 import (
+	"bufio"
 	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"path"
+	"io"
 	"slices"
 	"strconv"
 
-	jsonpatch "github.com/evanphx/json-patch/v5"
+	jsonpatch "gopkg.in/evanphx/json-patch.v4"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/strategicpatch"
+	utilyaml "k8s.io/apimachinery/pkg/util/yaml"
+	sigsyaml "sigs.k8s.io/yaml"
 
 	"coldplane/analyze"
 	"coldplane/analyze/yamlfile"
 	"coldplane/bundle"
 	"coldplane/internal/evidence/distro"
 	"coldplane/internal/evidence/masked"
+	"coldplane/internal/model/patchdir"
 )
 
-// targetOf returns what a file patches, or "" if kubeadm ignores it.
-func targetOf(f *bundle.File) string {
-	if f.Mode.IsDir() {
-		return ""
-	}
-	target, _ := distro.Patch(f.Name())
-	return target
-}
+// PatchDir returns the first of the usual directories that has a patch on a node, without links, or "".
+func PatchDir(n *bundle.Node) string { return patchdir.Of(n).Path }
 
-// PatchDir returns the first of the usual directories that has a patch on a node, or "".
-func PatchDir(n *bundle.Node) string {
-	for _, dir := range distro.PatchDirs {
-		if slices.ContainsFunc(n.Glob(path.Join(dir, "*")), func(f *bundle.File) bool { return targetOf(f) != "" }) {
-			return dir
-		}
-	}
-	return ""
-}
-
-// UnseenPatchDir returns one of the usual directories that a node has, and whose files the input lacks, or "".
-func UnseenPatchDir(n *bundle.Node) string {
-	for _, dir := range distro.PatchDirs {
-		if f, err := n.Stat(dir); err == nil && f.Mode.IsDir() && n.Whole(dir) != nil && PatchDir(n) == "" {
-			return dir
-		}
-	}
-	return ""
-}
-
-// patchesOf returns the files in PatchDir for a target, in the order in which kubeadm applies them.
-func patchesOf(n *bundle.Node, target string) []*bundle.File {
-	dir := PatchDir(n)
-	if dir == "" {
-		return nil
-	}
-	return slices.DeleteFunc(slices.Clone(n.Glob(path.Join(dir, target+"*"))), func(f *bundle.File) bool { return targetOf(f) != target })
-}
+// UnseenPatchDir returns a directory of a node that may hold patches, and whose files the input lacks, or "".
+func UnseenPatchDir(n *bundle.Node) string { return patchdir.Of(n).Unseen }
 
 // A PatchError says that kubeadm cannot apply a patch, or that the result is no valid pod.
 type PatchError struct {
@@ -66,28 +38,69 @@ type PatchError struct {
 
 func (e *PatchError) Error() string { return e.File.Origin + ": " + e.Err.Error() }
 
+func init() { jsonpatch.AccumulatedCopySizeLimit = 1 << 20 } // each copy can double the document
+
+// UnreadablePatch returns the error of the first patch that cannot be parsed, whatever its target. kubeadm parses all before it applies any.
+func UnreadablePatch(n *bundle.Node) error {
+	for _, f := range patchdir.Of(n).Files {
+		if _, err := readPatches(f); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// readPatches splits a file as kubeadm does, for which a part with only a comment is the patch null.
+func readPatches(f *bundle.File) (patches [][]byte, err error) {
+	if _, kind := distro.Patch(f.Name()); kind == distro.NoPatchType {
+		return nil, &PatchError{f, errors.New("its name has no type of patch after the +")}
+	}
+	if _, err := yamlfile.Read(f); err != nil && bundle.ReasonOf(err) != bundle.Damaged { // it guards against hostile YAML
+		return nil, err
+	}
+	text, err := f.Within(bundle.MaxFile)
+	if err != nil {
+		return nil, &PatchError{f, err}
+	} else if masked.BySender(f) {
+		text = masked.YAML(text)
+	}
+	for parts := utilyaml.NewYAMLReader(bufio.NewReader(bytes.NewReader(text))); ; {
+		part, err := parts.Read()
+		if part = bytes.TrimSpace(part); err == io.EOF {
+			return patches, nil
+		} else if err == nil && len(part) == 0 {
+			continue
+		} else if err == nil {
+			part, err = sigsyaml.YAMLToJSON(part)
+		}
+		if err != nil {
+			return nil, &PatchError{f, err}
+		}
+		var v any
+		if masked.In(f) && json.Unmarshal(part, &v) == nil {
+			part, _ = json.Marshal(masked.Document(v)) // it was read from JSON
+		}
+		patches = append(patches, part)
+	}
+}
+
+func errMasked(f *bundle.File) error {
+	return analyze.Missing(bundle.KindFiles, f.Node.Name, bundle.Redacted, "the bundle masks values that the check needs")
+}
+
 // applyPatches returns a JSON document with patches. schema is its Go type, for strategic patches. The
 // error is a *PatchError, or says that the input lacks or masks a part of a patch.
 func applyPatches(doc []byte, files []*bundle.File, schema any) ([]byte, error) {
 	for _, f := range files {
-		y, err := yamlfile.Read(f)
-		if bundle.ReasonOf(err) == bundle.Damaged {
-			return nil, &PatchError{f, err}
-		} else if err != nil {
+		patches, err := readPatches(f)
+		if err != nil {
 			return nil, err
 		}
 		_, kind := distro.Patch(f.Name())
-		for _, d := range y.Docs {
-			if d.Root == nil || d.Root.Tag == "!!null" {
-				continue
-			}
-			var patch json.RawMessage
-			hidden := d.Decode(&patch)
-			if patch, err = d.JSON(); err == nil {
-				doc, err = applyPatch(doc, patch, kind, schema)
-			}
-			if tests := kind == "json" && bytes.Contains(patch, []byte(`"op":"test"`)); (err != nil || tests) && bundle.ReasonOf(hidden) == bundle.Redacted {
-				return nil, hidden
+		for _, patch := range patches {
+			doc, err = applyPatch(doc, patch, kind, schema)
+			if tests := kind == distro.JSONPatch && bytes.Contains(patch, []byte(`"op":"test"`)); (err != nil || tests) && bytes.Contains(patch, []byte(masked.Unknown)) {
+				return nil, errMasked(f)
 			} else if err != nil {
 				return nil, &PatchError{f, err}
 			}
@@ -98,19 +111,17 @@ func applyPatches(doc []byte, files []*bundle.File, schema any) ([]byte, error) 
 
 func applyPatch(doc, patch []byte, kind string, schema any) ([]byte, error) {
 	switch {
-	case kind == "json":
+	case kind == distro.JSONPatch:
 		operations, err := jsonpatch.DecodePatch(patch)
 		if err != nil {
 			return nil, err
 		}
-		options := jsonpatch.NewApplyOptions()
-		options.AccumulatedCopySizeLimit = 1 << 20 // each copy can double the document
-		return operations.ApplyWithOptions(doc, options)
-	case kind != "merge" && kind != "strategic" && kind != "":
-		return nil, fmt.Errorf("%q is no type of patch", kind)
-	case patch[0] != '{':
+		return operations.Apply(doc)
+	case patch[0] == '[':
 		return nil, errors.New("it is no mapping. The name of a JSON patch must have +json")
-	case kind == "merge" || schema == nil:
+	case kind == distro.MergePatch && string(patch) == "null":
+		return nil, errors.New("a merge patch must have no empty document, such as a comment before ---")
+	case kind == distro.MergePatch:
 		return jsonpatch.MergePatch(doc, patch)
 	}
 	return strategicpatch.StrategicMergePatch(doc, patch, schema)
@@ -128,7 +139,7 @@ func patchedPod(pod *corev1.Pod, files []*bundle.File) (*corev1.Pod, error) {
 	}
 	out := &corev1.Pod{}
 	if err := json.Unmarshal(doc, out); err != nil && json.Unmarshal(bytes.ReplaceAll(doc, []byte(strconv.Quote(masked.Unknown)), []byte("null")), out) == nil {
-		return nil, analyze.Missing(bundle.KindFiles, files[0].Node.Name, bundle.Redacted, "the bundle masks values that the check needs")
+		return nil, errMasked(files[0])
 	} else if err != nil {
 		return nil, &PatchError{files[len(files)-1], err}
 	}

@@ -2,9 +2,7 @@ package flagfiles
 
 import (
 	"errors"
-	"fmt"
 	"slices"
-	"strings"
 
 	"coldplane/bundle/decode/yamldoc"
 	"coldplane/internal/text/msg"
@@ -25,12 +23,10 @@ var kinds = map[string][]string{
 	"audit-policy-file": {"Policy"}, "encryption-provider-config": {"EncryptionConfiguration", "EncryptionConfig"},
 	"admission-control-config-file": {"AdmissionConfiguration"}, "authentication-config": {"AuthenticationConfiguration"},
 	"authorization-config": {"AuthorizationConfiguration"}, "egress-selector-config-file": {"EgressSelectorConfiguration"}, "config": {"KubeSchedulerConfiguration"},
+	"tracing-config-file": {"TracingConfiguration"}, podSecurity: {"PodSecurityConfiguration"},
 }
 
-var levels = []string{"None", "Metadata", "Request", "RequestResponse"}
-
-// faultOf judges a file as the component that a flag gives it to does: by its first
-// document, and an audit policy by its rules.
+// faultOf reports a file whose first document is not of the kind that a flag asks for.
 func faultOf(flag string, b []byte) *Fault {
 	want := kinds[flag]
 	if want == nil {
@@ -57,27 +53,6 @@ func faultOf(flag string, b []byte) *Fault {
 		return fault(d.Line("/kind"), msg.Sprintf("has kind %s instead of %s", kind, want[0]))
 	case d.String("/apiVersion") == "":
 		return fault(max(d.Line("/apiVersion"), 1), msg.Text("has no apiVersion"))
-	case kind == "Policy":
-		return policyFault(d)
-	}
-	return nil
-}
-
-// policyFault is the first rule that makes an audit policy invalid: k8s.io/apiserver
-// pkg/apis/audit/validation.
-func policyFault(d *yamldoc.Doc) *Fault {
-	rules := d.At("/rules")
-	if rules == nil || len(rules.Content) == 0 {
-		return fault(max(d.Line("/rules"), 1), msg.Text("has no rules"))
-	}
-	for i := range rules.Content {
-		at := fmt.Sprintf("/rules/%d/level", i)
-		switch level := d.String(at); {
-		case level == "":
-			return fault(d.Line(at), msg.Sprintf("has no level in rule %d", i+1))
-		case !slices.Contains(levels, level) && !placeholder.MatchString(level):
-			return fault(d.Line(at), msg.Sprintf("has the invalid level %s in rule %d (expected one of %s)", level, i+1, strings.Join(levels, ", ")))
-		}
 	}
 	return nil
 }

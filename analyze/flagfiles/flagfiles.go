@@ -19,6 +19,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/bundle/decode/spki"
 	"coldplane/internal/evidence/certtext"
+	"coldplane/internal/evidence/configcheck"
 	"coldplane/internal/evidence/masked"
 	"coldplane/internal/model/config"
 	"coldplane/internal/text/lazyregexp"
@@ -36,9 +37,11 @@ type Content struct {
 	// APIVersion is that of a configuration file, and Line where it stands.
 	APIVersion string
 	Line       int
-	Fault      *Fault // nil where the component can read it
+	Fault      *Fault // nil where the newest release can read it; see FaultIn
 
-	fields map[string]string // the values that hold no secret
+	fields     map[string]string // the values that hold no secret
+	unusable   *Fault            // for every release
+	validation *validation
 }
 
 // A Key is a file in the sight of one component.
@@ -48,7 +51,8 @@ type Key struct{ Component, Path string }
 var flags = map[string]bool{
 	"service-account-key-file": true, "client-ca-file": true, "encryption-provider-config": true, "audit-policy-file": true,
 	"admission-control-config-file": true, "authentication-config": true, "authorization-config": true, "egress-selector-config-file": true,
-	"config": true, // the scheduler's
+	"tracing-config-file": true,
+	"config":              true, // the scheduler's
 }
 
 // OnNode is the contents of the files that the API server's flags name, by the
@@ -71,7 +75,9 @@ var OnNode = &analyze.Fact[map[Key]*Content]{
 			for _, f := range program.Flags {
 				for _, file := range f.List() {
 					if at := program.Mount(file); flags[f.Name] && !f.Dynamic && path.IsAbs(file) && at.Kind == staticpod.Host {
-						out[Key{component, path.Clean(file)}] = Read(c.Node(), at.HostPath, f.Name)
+						content := Read(c.Node(), at.HostPath, f.Name)
+						content.followFiles(program, path.Dir(file))
+						out[Key{component, path.Clean(file)}] = content
 					}
 				}
 			}
@@ -96,7 +102,7 @@ func Read(n *bundle.Node, p, flag string) *Content {
 		c.Redacted = true
 		return c
 	}
-	if len(pem.Blocks) > 0 {
+	if len(pem.Blocks) > 0 && (kinds[flag] == nil || !apiVersion.Match(b)) { // a configuration may hold a certificate
 		for _, blk := range pem.Blocks {
 			if !blk.SPKI.IsZero() {
 				c.Keys = append(c.Keys, blk.SPKI.String())
@@ -107,7 +113,6 @@ func Read(n *bundle.Node, p, flag string) *Content {
 		return c
 	}
 	c.Sum, c.Redacted = sum(b)
-	c.Fault = faultOf(flag, b)
 	if doc := map[string]any{}; sigsyaml.Unmarshal(b, &doc) == nil {
 		c.fields = map[string]string{}
 		if masked.In(f) {
@@ -118,6 +123,10 @@ func Read(n *bundle.Node, p, flag string) *Content {
 	if m := apiVersion.FindSubmatchIndex(b); m != nil {
 		c.APIVersion, c.Line = string(b[m[2]:m[3]]), bytes.Count(b[:m[0]], []byte("\n"))+1
 	}
+	if c.unusable = faultOf(flag, b); kinds[flag] != nil && c.Removed() == 0 {
+		c.validation = validate(f, b)
+	}
+	c.Fault, _ = c.FaultIn(configcheck.Linked)
 	return c
 }
 

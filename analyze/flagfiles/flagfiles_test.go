@@ -40,9 +40,6 @@ func TestFaults(t *testing.T) {
 	}{
 		{policy, head + "rules:\n- level: Metadata\n", "", 0},
 		{policy, "---\n" + head + "rules: [{level: None}]\n", "", 0},
-		{policy, head + "rules:\n- level: Metadata\n- resources: [{group: apps}]\n", "has no level in rule 2", 5},
-		{policy, head + "rules:\n- level: metadata\n", "has the invalid level metadata in rule 1 (expected one of None, Metadata, Request, RequestResponse)", 4},
-		{policy, head + "rules: []\n", "has no rules", 3},
 		{policy, "rules: [{level: None}]\n", "has no kind (expected Policy)", 1},
 		{policy, "kind: Pod\napiVersion: v1\n", "has kind Pod instead of Policy", 1},
 		{policy, "# nothing\n", "is empty (expected kind Policy)", 1},

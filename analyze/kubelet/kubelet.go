@@ -57,6 +57,9 @@ func (c *Config) WithMain(main *yamlfile.Doc) (*Config, error) {
 	return out, nil
 }
 
+// Docs returns the main file and its drop-ins, in the order in which they apply.
+func (c *Config) Docs() []*yamlfile.Doc { return c.docs }
+
 // KubeletConfiguration is the part of kubelet.config.k8s.io/v1beta1 that rules ask for.
 type KubeletConfiguration struct {
 	APIVersion                string            `json:"apiVersion"`

@@ -100,6 +100,23 @@ type Entry struct {
 	Error       string         `json:"error,omitempty"`
 	Fault       string         `json:"fault,omitempty"` // of what is Dropped: why the program that it is meant for cannot read it
 	Source      *Source        `json:"source,omitempty"`
+	Validation  *Validation    `json:"validation,omitempty"`
+}
+
+// A Validation is what Kubernetes' validators found in a configuration file before it was masked.
+type Validation struct {
+	Minor    int       `json:"minor"` // of the Kubernetes release that they are from
+	Problems []Problem `json:"problems,omitempty"`
+}
+
+// A Problem is a field for which a program refuses its file. It has no value.
+type Problem struct {
+	Field string `json:"field,omitempty"` // such as rules[0].level
+	Type  string `json:"type"`            // such as FieldValueRequired
+	Line  int    `json:"line"`
+	// Since is the first minor version that refuses it, and Before the first that no longer does. 0 is no bound.
+	Since  int `json:"since,omitempty"`
+	Before int `json:"before,omitempty"`
 }
 
 // KnownValue is the key of Counts for places that were overwritten because a Secret or a file

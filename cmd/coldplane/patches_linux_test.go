@@ -53,7 +53,10 @@ func TestABundleHasThePatches(t *testing.T) {
 		"invalid":       {"etc/kubernetes/patches/etcd.yaml", "spec: [\n", report.Fail, report.Fail},
 		"no patch":      {"etc/kubernetes/patches/notes.txt", "spec: [\n", report.Pass, report.Pass},
 		"masked amount": {"etc/kubernetes/patches/etcd.yaml", "spec: {overhead: {memory: 100Mi}}\n", report.Unknown, report.Unknown},
-		"not maskable":  {"etc/kubernetes/patches/etcd.yaml", "%YAML 1.1\n---\nmetadata: {labels: {a: b}}\n", report.Pass, report.Unknown},
+		"not maskable":  {"etc/kubernetes/patches/etcd.yaml", "%YAML 1.1\n---\nmetadata: {labels: {a: b}}\n", report.Fail, report.Unknown},
+		"dotted name":   {"root/patches/kube-apiserver+json.old.yaml", removedFlag, report.Fail, report.Fail},
+		"subdirectory":  {"root/patches/old/kube-apiserver+json.yaml", removedFlag, report.Fail, report.Fail},
+		"other target":  {"root/patches/corednsdeployment.yaml", "spec: [\n", report.Fail, report.Fail},
 		"anchor":        {"etc/kubernetes/patches/etcd.yaml", "metadata: {labels: {a: &v one, b: *v}}\n", report.Unknown, report.Unknown},
 	} {
 		root := patchedNode(t, c.file, c.text)

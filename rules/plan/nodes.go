@@ -10,6 +10,8 @@ import (
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/advice/shell"
+	"coldplane/internal/evidence/layout"
 )
 
 // A machine is a node as it is before the upgrade. Versions are zero when not known.
@@ -65,7 +67,11 @@ func (p *planner) machineOf(n *bundle.Node, objects running.Objects) *machine {
 		m.cgroupV1 = h.CgroupV2 != nil && !*h.CgroupV2
 	}
 	versions, _ := running.OnNode.Get(p.e.Ctx(n)) // nil has none
-	if a := versions.Of(staticpod.APIServer); a != nil {
+	a := versions.Of(staticpod.APIServer)
+	if a == nil && layout.Of(n).HasServer() && !shell.IsAgent(n) { // a server brings all of Kubernetes in one version
+		a = versions.Of(running.Kubelet)
+	}
+	if a != nil {
 		if m.apiServer, p.control = a.Version, append(p.control, m); p.from.IsZero() || a.Less(p.from) {
 			p.from = a.Version
 		}

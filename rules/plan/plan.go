@@ -17,6 +17,7 @@ import (
 	"coldplane/analyze/releases"
 	"coldplane/analyze/running"
 	"coldplane/internal/advice/look"
+	"coldplane/internal/evidence/distro"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 	"coldplane/rules/recipe"
@@ -37,6 +38,7 @@ func newPlanner(e *analyze.Engine) *planner {
 	p := &planner{e: e, plan: &report.Plan{Blockers: []string{}, Warnings: []string{}, Open: []string{}, First: []report.Step{}, Stages: []report.PlanStage{}, Rewrites: []report.Rewrite{}}}
 	p.cfg, _ = running.Config.Get(e.Ctx(nil))
 	p.nodes()
+	p.other = otherDistribution(e)
 	return p
 }
 
@@ -84,8 +86,9 @@ type planner struct {
 	control []*machine
 	workers []*machine
 	pkgs    packages
-	local   bool             // a stacked etcd
-	etcd    releases.Version // its oldest member; zero when unknown
+	other   *distro.Distribution // nil for kubeadm
+	local   bool                 // a stacked etcd
+	etcd    releases.Version     // its oldest member; zero when unknown
 }
 
 // ids are those of a rule's findings.
@@ -113,6 +116,10 @@ func (p *planner) first() {
 			}
 		}
 		add(text)
+	}
+	if p.other != nil {
+		add(p.backUpOther())
+		return
 	}
 	if p.local {
 		dir := kubeadm.DefaultDataDir
@@ -152,7 +159,11 @@ func (p *planner) stages() {
 			st.Etcd = render.EtcdTag(m, fmt.Sprintf("v1.%d.0", m), &p.cfg.ClusterConfiguration)
 			st.Steps, etcd = p.etcdFirst(etcd, st.Etcd)
 		}
-		st.Steps = append(st.Steps, p.nodeSteps(l)...)
+		if p.other != nil {
+			st.Steps = p.otherSteps(m)
+		} else {
+			st.Steps = append(st.Steps, p.nodeSteps(l)...)
+		}
 		if m == last && m < p.target.Minor {
 			st.Steps = append(st.Steps, report.PlanStep{Text: p.e.Render(msg.Sprintf("Repeat for each minor version up to %s.", p.plan.To()))})
 		}

@@ -87,6 +87,7 @@ func unknownFlags(p *analyze.Pass) error {
 		view = nil
 	}
 	requiredFlags(p, versions)
+	refusedValues(p, versions, log, view)
 	conflictingFlags(p)
 	shadowedVariables(p)
 	badServices(p)

@@ -13,6 +13,7 @@ import (
 	"coldplane/internal/evidence/systemd"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/defect"
+	"coldplane/internal/model/flagvalue"
 	"coldplane/internal/model/health"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/model/runtimes"
@@ -49,7 +50,13 @@ func badKubeletConfig(p *analyze.Pass) {
 				msg.Sprintf("The kubelet cannot start, because its --config %s does not exist.", flag.Value), msg.Text("Correct the path of --config."))
 		}
 	}
-	_, err := kubelet.File.Try(p, p.Node())
+	config, err := kubelet.File.Try(p, p.Node())
+	if err == nil {
+		if field, why := flagvalue.KubeletRefusal(config); field != "" {
+			willNotStart(p, component.Kubelet, analyze.See(config.Ref("/"+field), field),
+				msg.Sentences(msg.Sprintf("The kubelet cannot start with the value of %s in its configuration.", field), why), msg.Sprintf("Correct %s.", field))
+		}
+	}
 	if gap, ok := errors.AsType[*bundle.MissingError](err); ok && gap.Reason == bundle.Damaged && gap.Ref.Line > 0 {
 		willNotStart(p, component.Kubelet, analyze.See(gap.Ref, gap.Detail),
 			msg.Sprintf("The kubelet cannot start, because %s is not valid at line %d.", gap.Ref.Origin, gap.Ref.Line), msg.Text("Correct the YAML."))

@@ -36,15 +36,22 @@ func badConfigs(p *analyze.Pass, versions *running.Node) (named []string) {
 				continue
 			}
 			c := files[flagfiles.Key{Component: name, Path: path.Clean(flag.Value)}]
-			if c != nil && c.Fault != nil {
-				named = append(named, name)
-				p.Report(analyze.Finding{Subject: name + " --" + flag.Name, Severity: report.Critical, Component: runsIn(p, name), Reason: reason.InvalidConfigFile, Args: report.Args{Flag: flag.Name, Path: c.File.Origin},
-					Text:     msg.Sprintf("%s cannot start because %s is invalid. The file %s.", name, c.File.Origin, c.Fault.Message),
-					Evidence: []analyze.Evidence{analyze.See(c.File.Line(c.Fault.Line), c.Fault.Says), analyze.Context(flag.Ref, flag.Text())},
-					Defect:   defect.BadConfigFile{Of: name, Place: msg.Sprintf("%s, line %d", c.File.Origin, c.Fault.Line)}})
+			if c == nil {
 				continue
 			}
-			if c == nil || c.Err != nil || c.Removed() == 0 || v.Minor < c.Removed() {
+			if fault, certain := c.FaultIn(v.Minor); fault != nil {
+				confidence := report.Certain
+				if !certain {
+					confidence = report.Probable
+				}
+				named = append(named, name)
+				p.Report(analyze.Finding{Subject: name + " --" + flag.Name, Severity: report.Critical, Confidence: confidence, Component: runsIn(p, name), Reason: reason.InvalidConfigFile, Args: report.Args{Flag: flag.Name, Path: c.File.Origin},
+					Text:     msg.Sprintf("%s cannot start because %s is invalid. The file %s.", name, c.File.Origin, fault.Message),
+					Evidence: []analyze.Evidence{analyze.See(c.File.Line(fault.Line), fault.Says), analyze.Context(flag.Ref, flag.Text())},
+					Defect:   defect.BadConfigFile{Of: name, Place: msg.Sprintf("%s, line %d", c.File.Origin, fault.Line)}})
+				continue
+			}
+			if c.Err != nil || c.Removed() == 0 || v.Minor < c.Removed() {
 				continue
 			}
 			named = append(named, name)

@@ -70,7 +70,8 @@ func handEdits(p *analyze.Pass) error {
 			p.Unknown(bundle.KindManifests, p.Node(), bundle.Undecided, c.Name+" is started by a script, so its flags are not in the manifest")
 			continue
 		}
-		breaks := func(e render.Change) bool { return forbidden(p, c, e) }
+		// kubeadm drops a flag of its own only where kubeadm-config gives its successor, which UPG305 judges.
+		breaks := func(e render.Change) bool { return forbidden(p, c, e) && (c.Manual(e) || e.Want != "" || c.Breaks(e)) }
 		if c.Unpatched != nil {
 			p.Unknown(bundle.KindFiles, p.Node(), bundle.Undecided, c.Name+": the differences may come from a patch that could not be applied: "+c.Unpatched.Error())
 			continue
@@ -155,11 +156,14 @@ func editFinding(c *drift.Component, edits []render.Change, audit bool) analyze.
 	if len(edits) > 1 {
 		head = msg.Sprintf("The next kubeadm upgrade will undo %d manual changes in %s.", len(edits), c.Pod.File().Name())
 	}
+	var items []string
+	for _, e := range edits {
+		items = append(items, e.Item)
+	}
+	if !slices.ContainsFunc(edits, c.Manual) {
+		head = msg.Sprintf("The next kubeadm upgrade will change %s in %s, following kubeadm-config.", msg.List(items, 2), c.Pod.File().Name())
+	}
 	if !slices.ContainsFunc(edits, func(e render.Change) bool { return e.Have != "" }) { // removed from the manifest, or new in kubeadm-config
-		var items []string
-		for _, e := range edits {
-			items = append(items, e.Item)
-		}
 		head = msg.Sprintf("The next kubeadm upgrade will add %s to %s.", msg.List(items, 2), c.Pod.File().Name())
 	}
 	if c.Name != staticpod.Etcd { // kubeadm upgrade diff does not show it

@@ -1,14 +1,15 @@
 package upg
 
 import (
-	"path"
 	"slices"
 	"strings"
 
 	"coldplane/analyze"
 	"coldplane/analyze/drift"
 	"coldplane/bundle"
+	"coldplane/internal/model/component"
 	"coldplane/internal/model/defect"
+	"coldplane/internal/model/flagvalue"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -32,10 +33,12 @@ func forecast(p *analyze.Pass) *upgraded.Forecast {
 func reportedBy(p *analyze.Pass, f report.Finding) string {
 	_, rejected := f.Defect.(defect.Flag)
 	switch {
-	case f.Rule == missingFiles, f.Rule == "STA203" && f.Reason == reason.InvalidConfigFile:
+	case f.Rule == missingFiles, f.Rule == "STA203" && f.Reason == reason.InvalidConfigFile && f.Component != component.Kubelet:
 		return "UPG303"
 	case f.Rule == "STA203" && rejected && !inPatch(p, f.Evidence[0]):
 		return "UPG301" // with UPG403, also for the nodes that were not collected
+	case f.Rule == "STA203" && slices.ContainsFunc(refusedValues(p), func(r flagvalue.Refusal) bool { return r.Label() == f.Subject }):
+		return "UPG301"
 	case f.Rule == "NOD104":
 		return "UPG503" // also without the kubelet's configuration
 	}
@@ -45,7 +48,7 @@ func reportedBy(p *analyze.Pass, f report.Finding) string {
 func inPatch(p *analyze.Pass, e report.Evidence) bool {
 	return slices.ContainsFunc(p.Nodes(), func(n *bundle.Node) bool {
 		dir := drift.PatchDir(n)
-		return n.Name == e.Node && dir != "" && strings.HasSuffix("/"+path.Dir(e.Path), dir)
+		return n.Name == e.Node && dir != "" && strings.Contains("/"+e.Path, dir+"/")
 	})
 }
 

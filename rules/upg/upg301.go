@@ -52,7 +52,7 @@ func rejected(p *analyze.Pass) error {
 	if err == nil {
 		seen = true
 		live := liveTokens(p)
-		untriedValues(p, running.ConfigTokens(cfg), live)
+		untriedValues(p)
 		for _, tok := range running.ConfigTokens(cfg) {
 			if among(live, tok) {
 				reject(p, nil, tok, minor, report.Critical, msg.Text("It is in use, and the component will not start with it after the upgrade."))

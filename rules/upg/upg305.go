@@ -3,11 +3,13 @@ package upg
 import (
 	"maps"
 	"slices"
+	"strings"
 
 	"coldplane/analyze"
 	"coldplane/analyze/running"
 	"coldplane/bundle"
 	"coldplane/internal/model/reason"
+	"coldplane/internal/model/rehearsed"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 	"coldplane/rules/internal/upgraded"
@@ -46,6 +48,7 @@ func faultsAfter(p *analyze.Pass) error {
 		newValues(p, n, tabled(p, t))
 		newKubeletFields(p, n)
 	}
+	rehearsal(p)
 	after := forecast(p)
 	undecided(p, after)
 	for _, f := range after.New {
@@ -65,6 +68,18 @@ func undecided(p *analyze.Pass, after *upgraded.Forecast) {
 			if rule != missingFiles {
 				p.Unknown(bundle.KindManifests, nodeNamed(p, g.Node), bundle.Undecided, p.Render(msg.Sprintf("%s cannot judge the upgraded node: %s: %s", rule, g.Evidence, g.Detail)))
 			}
+		}
+	}
+}
+
+// rehearsal reports what the target's real programs have refused, and leaves the rule open for what they were not asked.
+func rehearsal(p *analyze.Pass) {
+	for _, s := range rehearsed.In(p) {
+		if n := nodeNamed(p, s.Node); s.Failure != "" {
+			p.Report(analyze.Finding{Node: n, Subject: "rehearsal of " + s.Program, Severity: report.Critical,
+				Text: msg.Sprintf("In the rehearsal: %s", s.Failure), Evidence: []analyze.Evidence{analyze.See(s.At, s.Failure)}})
+		} else if s.Doubt != "" {
+			p.Unknown(bundle.KindManifests, n, bundle.Undecided, p.Render(msg.Sprintf("the rehearsal of %s is incomplete: %s", s.Program, strings.TrimSuffix(s.Doubt, "."))))
 		}
 	}
 }

@@ -30,6 +30,9 @@ func patches(p *analyze.Pass, n *bundle.Node) {
 			pinned(p, n, c)
 		}
 	}
+	if errors.Join(failed...) == nil {
+		failed = append(failed, drift.UnreadablePatch(n))
+	}
 	for _, err := range failed {
 		if bad, ok := errors.AsType[*drift.PatchError](err); ok {
 			p.Report(analyze.Finding{Node: n, Subject: "patch " + bad.File.Name(), Severity: report.Critical, Evidence: []analyze.Evidence{analyze.See(bad.File.Ref(), bad.Err.Error())},

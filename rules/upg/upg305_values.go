@@ -13,6 +13,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/advice/look"
+	"coldplane/internal/model/rehearsed"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 	"coldplane/rules/internal/upgraded"
@@ -37,7 +38,7 @@ func newValues(p *analyze.Pass, n *bundle.Node, minor int) {
 		}
 		newFlags(p, n, c, pod, minor)
 		for _, e := range c.Configured {
-			if e.Kind != render.FlagChange && !drift.HarmlessMount(pod, e) && !elsewhere(p, c.Name, e) {
+			if ofFlags := e.Kind == render.FlagChange || e.Kind == render.ProbeChange; !ofFlags && !drift.HarmlessMount(pod, e) && !elsewhere(p, c.Name, e) {
 				unproven(p, n, running.InKubeadm, msg.Plain(c.Name+" "+e.Item))
 			}
 		}
@@ -67,11 +68,13 @@ func newFlags(p *analyze.Pass, n *bundle.Node, c *drift.Component, after *static
 		if patched {
 			source = msg.Sprintf("a patch in %s", drift.PatchDir(n))
 		}
-		switch why := invalidValue(t, written); {
-		case why != "" && patched: // UPG301 has those of kubeadm-config
-			p.Report(analyze.Finding{Node: n, Subject: t.Label() + " in a patch", Severity: report.Critical, Evidence: []analyze.Evidence{analyze.See(t.Ref, t.Text)},
-				Text: msg.Sentences(msg.Sprintf("%s will not start with --%s=%s from a patch.", t.Component, t.Name, t.Value), why), Fix: steps(report.Step{Text: "Correct or remove the patch."})})
-		case why == "" && !drift.HarmlessFlag(c.Pod, after, t.Name, t.Value, minor):
+		refused := slices.ContainsFunc(forecast(p).New, func(f report.Finding) bool { return f.Node == n.Name && f.Subject == t.Label() })
+		switch accepted := rehearsed.In(p).Started(n.Name, c.Name); {
+		case refused, drift.HarmlessFlag(c.Pod, after, t.Name, t.Value, minor), accepted && drift.HarmlessIfAccepted(c.Pod, t.Name):
+		case accepted:
+			p.Unknown(bundle.KindManifests, n, bundle.Undecided,
+				p.Render(msg.Sprintf("%s sets %s to a value that the program accepts, but that is not known to be harmless; check it and put it into effect on one node before the upgrade", source, t.LabelMessage())))
+		default:
 			unproven(p, n, source, t.LabelMessage())
 		}
 	}

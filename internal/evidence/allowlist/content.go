@@ -29,6 +29,8 @@ var encryptionKind = lazyregexp.New(`kind"?\s*:\s*"?EncryptionConfig`)
 func KindOf(b []byte) Kind {
 	head := string(yamldoc.FromUTF16(b[:min(len(b), 8192)]))
 	switch {
+	case serverKind.MatchString(head):
+		return OtherConfig
 	case strings.Contains(head, "-----BEGIN "):
 		return PEM
 	case encryptionKind.MatchString(head):
@@ -94,3 +96,6 @@ func base64Line(b []byte) bool {
 	}
 	return true
 }
+
+// serverKind finds the API server's files that may hold the marks of other kinds: users, a certificate or a PodSecurityConfiguration.
+var serverKind = lazyregexp.New(`(?m)^kind: (?:Policy|(?:Admission|Authentication)Configuration)\s*$`)

@@ -11,8 +11,18 @@ var PatchDirs = []string{
 // KubeletPatch is the target of a patch for the kubelet's configuration.
 const KubeletPatch = "kubeletconfiguration"
 
-// patchName is TARGET[SUFFIX][+TYPE].EXTENSION (cmd/kubeadm/app/util/patches).
-var patchName = lazyregexp.New(`^(etcd|kube-apiserver|kube-controller-manager|kube-scheduler|kubeletconfiguration|corednsdeployment)[^.+\n]*(?:\+(\w*))?\.(?:json|yaml)$`)
+// patchName is TARGET[SUFFIX][+TYPE]. kubeadm ignores what follows, up to the extension (cmd/kubeadm/app/util/patches).
+var patchName = lazyregexp.New(`^(etcd|kube-apiserver|kube-controller-manager|kube-scheduler|kubeletconfiguration|corednsdeployment)[^.+\n]*(\+(?:json|merge|strategic)?)?.*\.(?:json|yaml)$`)
+
+// The types of patches. kubeadm fails on a name with NoPatchType.
+const (
+	JSONPatch   = "+json"
+	MergePatch  = "+merge"
+	NoPatchType = "+"
+)
+
+// MaxPatchDepth is how many levels of subdirectories are searched for patches.
+const MaxPatchDepth = 12
 
 // Patch returns the target and the type that a file's name states. The target is "" if kubeadm ignores the file.
 func Patch(name string) (target, kind string) {

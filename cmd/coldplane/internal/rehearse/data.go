@@ -1,0 +1,156 @@
+//go:build linux
+
+package rehearse
+
+import (
+	"cmp"
+	"errors"
+	"io"
+	"os"
+	"path"
+	"slices"
+	"strings"
+	"time"
+
+	clientv3 "go.etcd.io/etcd/client/v3"
+	"go.uber.org/zap"
+
+	"coldplane/analyze/etcddb"
+	"coldplane/analyze/etcdstore"
+	"coldplane/analyze/objects"
+	"coldplane/analyze/releases"
+	"coldplane/bundle"
+	"coldplane/cmd/coldplane/internal/rehearse/programs"
+	"coldplane/internal/sandbox"
+)
+
+// The plain etcd has flags of our own, and ports that no node uses.
+const (
+	plainEtcdURL = "http://127.0.0.1:62379"
+	plainPeerURL = "http://127.0.0.1:62380"
+	plainDataDir = "/data"
+)
+
+var plainMember = []string{"--data-dir=" + plainDataDir, "--name=rehearsal", "--initial-cluster=rehearsal=" + plainPeerURL, "--initial-advertise-peer-urls=" + plainPeerURL}
+
+// A store is a copy of a database with a plain etcd on it.
+type store struct {
+	root root
+	etcd *sandbox.Process
+}
+
+// etcdVersionOf returns the minor version that wrote a database, or zero.
+func etcdVersionOf(db *etcddb.DB) (v releases.Version) {
+	if db != nil && db.Store != nil {
+		v, _ = releases.Parse(db.Store.Meta.ClusterVersion)
+	}
+	return v
+}
+
+// restore starts a plain etcd on a copy of a database, or on none. refused is called for a program that does not take it.
+func (r *rehearsal) restore(db *etcddb.DB, etcd programs.Program, refused func(*sandbox.Process)) (s store, err error) {
+	if s.root, err = r.newRoot(); err != nil {
+		return s, err
+	}
+	if db != nil {
+		if err := r.runRestore(db, etcd.Release, s.root, refused); err != nil {
+			return s, err
+		}
+	}
+	s.etcd, err = r.start(sandbox.Command{Program: etcd.Path, Root: string(s.root), Args: append([]string{"--listen-client-urls=" + plainEtcdURL, "--advertise-client-urls=" + plainEtcdURL,
+		"--listen-peer-urls=" + plainPeerURL, "--quota-backend-bytes=-1", "--heartbeat-interval=10", "--election-timeout=100"}, plainMember...)})
+	if err != nil {
+		return s, err
+	}
+	if err = r.await(s.etcd, r.Timeout, r.newClient(plainEtcdURL, nil, time.Second).check("/version")); errors.Is(err, errExited) {
+		refused(s.etcd)
+		err = errStopped
+	}
+	return s, err
+}
+
+func (r *rehearsal) runRestore(db *etcddb.DB, version releases.Version, in root, refused func(*sandbox.Process)) error {
+	tool, err := r.shelf.Get(r.ctx, "etcdutl", version)
+	if err != nil && version.Minor < 6 { // the images of those releases may have only etcdctl, which could restore then
+		if older, lacking := r.shelf.Get(r.ctx, "etcdctl", version); lacking == nil {
+			tool, err = older, nil
+		}
+	}
+	if err != nil {
+		return err
+	}
+	const file = "/snapshot.db"
+	if err := copyFile(db.File, in.path(file)); err != nil {
+		return err
+	}
+	args := append([]string{"snapshot", "restore", file}, plainMember...)
+	if db.Scrubbed() {
+		args = append(args, "--skip-hash-check")
+	} else if db.Store != nil && db.Store.Trailer == etcdstore.TrailerNone {
+		args = append(args, "--skip-hash-check")
+		r.omit("The checksum and the write-ahead log: the database is no snapshot, and a restore needs --skip-hash-check.")
+	}
+	p, err := r.Stage.Run(r.ctx, sandbox.Command{Program: tool.Path, Args: args, Root: string(in)})
+	if err == nil && p.Code != 0 {
+		refused(p)
+		err = errStopped
+	}
+	return cmp.Or(err, os.Remove(in.path(file)))
+}
+
+func copyFile(from *bundle.File, to string) error {
+	content, err := from.Open()
+	if err != nil {
+		return err
+	}
+	defer content.Close()
+	f, err := os.OpenFile(to, os.O_CREATE|os.O_WRONLY, 0o600)
+	if err != nil {
+		return err
+	}
+	_, err = io.Copy(f, io.NewSectionReader(content, 0, content.Size()))
+	return cmp.Or(err, f.Close())
+}
+
+// remove deletes the keys with some prefixes from the copy.
+func (r *rehearsal) remove(prefixes []string) error {
+	etcd, err := clientv3.New(clientv3.Config{Endpoints: []string{plainEtcdURL}, Logger: zap.NewNop(), Context: r.ctx})
+	if err != nil {
+		return err
+	}
+	defer etcd.Close()
+	for _, prefix := range prefixes {
+		if _, err := etcd.Delete(r.ctx, prefix, clientv3.WithPrefix()); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// keysOf is the prefix of the keys of a type.
+func keysOf(set *objects.Set, typ string) string { return path.Join(set.Prefix(), typ) + "/" }
+
+// aggregated names the APIs that other servers provide, and returns the keys of their registrations.
+func (r *rehearsal) aggregated(set *objects.Set) (keys []string) {
+	for _, s := range set.APIServices().Items {
+		if s.Value.Spec.Service != nil {
+			keys = append(keys, s.Key)
+			r.omit("The aggregated API %s, which a pod serves.", s.Value.Metadata.Name)
+		}
+	}
+	return keys
+}
+
+// hollow returns the keys of the built-in types in alpha and beta versions. A scrub may leave them only their metadata, on which the programs crash.
+func (r *rehearsal) hollow(set *objects.Set) (keys []string) {
+	for _, t := range set.Types() {
+		unstable := slices.ContainsFunc(t.Formats, func(f etcdstore.FormatStats) bool {
+			return strings.Contains(f.APIVersion, "alpha") || strings.Contains(f.APIVersion, "beta")
+		})
+		if unstable && set.DB.Scrubbed() && !strings.Contains(t.Type, ".") {
+			keys = append(keys, keysOf(set, t.Type))
+			r.omit("The scrubbed %s.", t.Type)
+		}
+	}
+	return keys
+}

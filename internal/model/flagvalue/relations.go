@@ -1,0 +1,65 @@
+package flagvalue
+
+import (
+	"slices"
+	"time"
+
+	"coldplane/analyze/staticpod"
+	"coldplane/internal/text/lazyregexp"
+	"coldplane/internal/text/msg"
+)
+
+// relative finds the surveyed limits that only reflect the other flags of the survey.
+var relative = lazyregexp.New(`^(?:election-timeout min|heartbeat-interval max|secure-port min|coordinated-leadership-)`)
+
+// A relation is a demand on several flags, which a survey of single flags cannot find. The first of them that is set is blamed.
+type relation struct {
+	flags  []string
+	why    msg.Text
+	broken func(flags) bool
+}
+
+const (
+	lease = "leader-elect-lease-duration"
+	renew = "leader-elect-renew-deadline"
+	retry = "leader-elect-retry-period"
+)
+
+var relations = []relation{
+	{[]string{renew, lease}, msg.Text("The lease must last longer than the deadline for its renewal."), func(f flags) bool {
+		return f.value("leader-elect") == "true" && f.duration(lease, "") <= f.duration(renew, "")
+	}},
+	{[]string{retry, renew}, msg.Text("The deadline for renewing the lease must be more than 1.2 retry periods."), func(f flags) bool {
+		return f.value("leader-elect") == "true" && f.duration(renew, "") <= f.duration(retry, "")*6/5
+	}},
+	{[]string{"election-timeout", "heartbeat-interval"}, msg.Text("The election timeout must be at least five heartbeat intervals."), func(f flags) bool {
+		return f.duration("election-timeout", "ms") < 5*f.duration("heartbeat-interval", "ms")
+	}},
+	{[]string{"tls-min-version", "cipher-suites"}, msg.Text("etcd takes no --cipher-suites if it allows only TLS 1.3."), func(f flags) bool {
+		return f.has("cipher-suites") && f.value("tls-min-version") == "TLS1.3"
+	}},
+	{[]string{"disable-admission-plugins", "enable-admission-plugins"}, msg.Text("A plugin cannot be both enabled and disabled."), func(f flags) bool {
+		return slices.ContainsFunc(f.list("disable-admission-plugins"), func(p string) bool { return slices.Contains(f.list("enable-admission-plugins"), p) })
+	}},
+	needs("oidc-issuer-url", "", "oidc-client-id"),
+	needs("oidc-client-id", "", "oidc-issuer-url"),
+	needs("authorization-mode", "Webhook", "authorization-webhook-config-file"),
+	needs("authorization-mode", "ABAC", "authorization-policy-file"),
+	needs("enable-admission-plugins", "EventRateLimit", "admission-control-config-file"),
+	needs("enable-admission-plugins", "ImagePolicyWebhook", "admission-control-config-file"),
+	needs("encryption-provider-config-automatic-reload", "true", "encryption-provider-config"),
+}
+
+// needs is the relation of a flag, or of one of its items, to another flag without which it is refused.
+func needs(flag, item, other string) relation {
+	return relation{[]string{flag}, msg.Sprintf("It also needs --%s.", other), func(f flags) bool {
+		return !f.has(other) && (item == "" || slices.Contains(f.list(flag), item))
+	}}
+}
+
+func (f flags) list(name string) []string { return staticpod.Flag{Value: f.value(name)}.List() }
+
+func (f flags) duration(name, unit string) time.Duration {
+	d, _ := time.ParseDuration(f.value(name) + unit) // its spec has judged the form
+	return d
+}

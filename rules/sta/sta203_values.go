@@ -1,0 +1,56 @@
+package sta
+
+import (
+	"slices"
+	"strings"
+
+	"coldplane/analyze"
+	"coldplane/analyze/cri"
+	"coldplane/analyze/logs"
+	"coldplane/analyze/logs/signature"
+	"coldplane/analyze/running"
+	"coldplane/analyze/staticpod"
+	"coldplane/internal/evidence/masked"
+	"coldplane/internal/model/config"
+	"coldplane/internal/model/defect"
+	"coldplane/internal/model/flagvalue"
+	"coldplane/internal/model/health"
+	"coldplane/internal/model/reason"
+	"coldplane/internal/text/msg"
+	"coldplane/report"
+)
+
+// refusedValues reports the values with which the next start of a component will fail. Once it has failed, its own error says more.
+func refusedValues(p *analyze.Pass, versions *running.Node, log *logs.Node, view *cri.View) {
+	for _, name := range staticpod.Components() {
+		c, v := config.Of(p, p.Node(), name), versionOf(versions, name)
+		if c == nil || v == nil || len(c.Arguments()) == 0 || log != nil && len(log.Ended(signature.Named(name))) > 0 && isBroken(p, c.Name) {
+			continue
+		}
+		var tokens []running.Token
+		for _, f := range c.Flags {
+			quoted := strings.ContainsAny(f.Value, `"'\`) // unshelled reports it
+			if f.Dynamic || quoted || c.Generated(f) {
+				f.Value = masked.Unknown
+			}
+			tokens = append(tokens, running.FlagTokens(name, f)...)
+		}
+		for _, r := range flagvalue.Refusals(name, v.Minor, tokens, !c.Partial) {
+			if view != nil && accepts(view.Newest(name), r.Token, v) && slices.Contains(view.Newest(name).Command, r.Text) {
+				continue
+			}
+			f := analyze.Finding{Subject: r.Label(), Component: runsIn(p, name), Severity: report.High, Reason: reason.InvalidFlagValue, Args: report.Args{Flag: r.Name},
+				Text:     msg.Sentences(msg.Sprintf("%s cannot start with %s.", name, r.Text), r.Why),
+				Evidence: []analyze.Evidence{analyze.See(r.Ref, r.Text)}, Defect: defect.Misconfigured{At: r.Ref, Edit: msg.Sprintf("Correct %s.", "--"+r.Name)}}
+			if !r.Certain || v.Vendor {
+				f.Confidence = report.Probable
+			}
+			p.Report(f)
+		}
+	}
+}
+
+func isBroken(p *analyze.Pass, c report.ComponentName) bool {
+	h, _ := health.OnNode.Try(p, p.Node()) // always there
+	return h.Of(c).Broken()
+}
