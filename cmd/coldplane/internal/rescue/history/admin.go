@@ -35,10 +35,11 @@ type change struct {
 type operation uint8
 
 const (
-	put    operation = iota
-	remove           // a key
-	reset            // the bucket: its whole content follows
-	doubt            // changes of the bucket may be missing from here on
+	put      operation = iota
+	remove             // a key
+	reset              // the bucket: its whole content follows
+	doubt              // changes of the bucket may be missing from here on
+	disabled           // authentication is off, which says nothing of the users and roles
 )
 
 func (j *journal) reset(rev int64, from buckets, which ...backend.Bucket) {
@@ -155,6 +156,11 @@ func (j journal) at(rev int64, bucket backend.Bucket) (content map[string][]byte
 		case c.op == reset:
 			clear(content)
 			sure = until == rev
+		case c.op == disabled:
+			delete(content, string(schema.AuthEnabledKeyName))
+			sure = !slices.ContainsFunc(j, func(c change) bool {
+				return c.op == put && (c.bucket == schema.AuthUsers.String() || c.bucket == schema.AuthRoles.String())
+			})
 		default:
 			sure = false
 		}

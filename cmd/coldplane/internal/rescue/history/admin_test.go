@@ -82,3 +82,23 @@ func TestChangedBitInAUser(t *testing.T) {
 		}
 	}
 }
+
+// A write without a user shows that authentication is off, and not that there are no users.
+func TestUsersOutlastAHoleInTheLog(t *testing.T) {
+	before := lived(t, "keep=1 idle")
+	tx := before.backend.BatchTx()
+	tx.LockOutsideApply()
+	tx.UnsafePut(schema.Auth, schema.AuthRevisionKeyName, []byte{0, 0, 0, 0, 0, 0, 0, 2})
+	tx.UnsafePut(schema.AuthUsers, []byte("root"), []byte("\n\x04root"))
+	tx.Unlock()
+	before.commit(true)
+	member := source("member", before.database(), lived(t, "keep=1 idle idle purge idle idle").onlyLog().Log)
+	h, err := Read(t.Context(), []Source{member}, Options{Progress: quiet})
+	if err != nil {
+		t.Fatal(err)
+	}
+	s := h.Snapshot(h.Latest(), func(func(Version) bool) {})
+	if users := s.admin[schema.AuthUsers.String()]; h.Latest() <= before.latest() || s.Auth != AuthLost || len(users) != 1 {
+		t.Errorf("at revision %d: %s, with %q", h.Latest(), s.Auth, users)
+	}
+}

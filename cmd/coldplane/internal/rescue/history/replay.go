@@ -30,8 +30,10 @@ type replay struct {
 
 	// What of the state besides the keys is known. The rest is assumed to refuse nothing.
 	authKnown, alarmsKnown, leasesKnown bool
-	granted, assumed                    map[int64]bool    // leases: in this run, or before it by a guess
-	leased                              map[int64][]keyID // the keys that may ever have had a lease
+	// usersUnknown says that authKnown rests only on a write that needed no user.
+	usersUnknown     bool
+	granted, assumed map[int64]bool    // leases: in this run, or before it by a guess
+	leased           map[int64][]keyID // the keys that may ever have had a lease
 
 	// base is the checkpoint from which it counts, until a pin bears that out. agreed is the index of the last such pin.
 	base   *checkpoint
@@ -309,7 +311,8 @@ func (p *replay) reach(c *checkpoint, after int) error {
 		p.compacted = max(p.compacted, c.compacted)
 	}
 	var err error
-	if c.authFrom == after && !p.authKnown {
+	if c.authFrom == after && (!p.authKnown || p.usersUnknown) {
+		p.usersUnknown = false
 		p.journal.reset(p.rev, c.admin, authBuckets...)
 		p.authKnown, err = true, p.load(c.admin, authBuckets...)
 	}

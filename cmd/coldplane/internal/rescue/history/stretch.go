@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 
+	"go.etcd.io/etcd/server/v3/storage/schema"
+
 	"coldplane/internal/text/msg"
 )
 
@@ -132,7 +134,8 @@ func (p *replay) accept() {
 	p.alarmsKnown = p.alarmsKnown || s.put
 	if s.put && s.withoutAuth && !p.authKnown {
 		p.authKnown = true
-		p.journal.reset(p.rev, nil, authBuckets...)
+		p.usersUnknown = true
+		p.journal = append(p.journal, change{rev: p.rev, op: disabled, bucket: schema.Auth.String()})
 	}
 	p.begin(p.rev, true)
 }

@@ -29,7 +29,7 @@ type Auth string
 
 // The states of users and roles.
 const (
-	AuthNone Auth = "none" // etcd had none
+	AuthNone Auth = "none" // no source shows any, and authentication was off
 	AuthKept Auth = "kept" // as they were
 	AuthLost Auth = "lost" // they are from another revision, or nothing shows whether there were any
 )
