@@ -92,7 +92,7 @@ bench: peers
 	$(GO) test -run '^$$' -bench . -benchmem ./...
 
 peers:
-	COLDPLANE_PEERS='$(PEERS)' $(GO) test -count=1 -timeout 30m -v -run '^TestPeers(Serve)?$$' ./cmd/coldplane
+	COLDPLANE_PEERS='$(PEERS)' $(GO) test -count=1 -timeout 30m -v -run '^TestPeers(Serve|Drill)?$$' ./cmd/coldplane
 
 # `coldplane rescue` beside etcdutl defrag.
 RESCUE_PEERS ?= with-log 205MiB 2GiB

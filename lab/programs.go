@@ -10,7 +10,7 @@ import (
 )
 
 func programsCommand() *cobra.Command {
-	var etcd bool
+	var etcd, servers bool
 	cmd := &cobra.Command{
 		Use:   "programs",
 		Short: "Install the new version's kubeadm, kubectl and crictl, and print their paths",
@@ -27,6 +27,10 @@ func programsCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
+			if servers {
+				_, err := fmt.Fprintln(cmd.OutOrStdout(), r.Kubernetes, r.Etcd)
+				return err
+			}
 			for _, path := range []string{filepath.Join(r.Kubernetes, "kubeadm"), filepath.Join(r.Kubernetes, "kubectl"), r.Crictl} {
 				fmt.Fprintln(cmd.OutOrStdout(), path)
 			}
@@ -34,5 +38,6 @@ func programsCommand() *cobra.Command {
 		},
 	}
 	cmd.Flags().BoolVar(&etcd, "etcd", false, "install each minor version of etcd instead, and print their directories")
+	cmd.Flags().BoolVar(&servers, "servers", false, "print the directories of Kubernetes and etcd instead, for coldplane rehearse")
 	return cmd
 }

@@ -1,13 +1,24 @@
 package main
 
 import (
+	"cmp"
 	"encoding/json"
+	"fmt"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/yaml"
+
+	"coldplane/analyze"
 	"coldplane/analyze/analyzetest"
+	"coldplane/analyze/drift"
+	"coldplane/bundle"
+	"coldplane/internal/tools/testenv"
 	"coldplane/report"
 )
 
@@ -75,4 +86,53 @@ func TestABundleHasThePatches(t *testing.T) {
 	if got := auditOfPatches(t, patchedNode(t, "etc/kubernetes/patches/etcd.yaml", "{}\n"), "collect", "--skip", "patches"); got != report.Unknown {
 		t.Errorf("not collected: %s", got)
 	}
+}
+
+// TestSlowPatchesAsKubeadm compares what coldplane expects of each patch with what the real kubeadm writes.
+func TestSlowPatchesAsKubeadm(t *testing.T) {
+	const label, operation = "metadata: {labels: {tier: b}}\n", "- {op: replace, path: /metadata/labels/tier, value: c}\n"
+	kubeadm, unshare := testenv.Tool(t, "kubeadm"), testenv.Tool(t, "unshare")
+	for _, files := range [][]string{
+		{"etcd.patch.yaml", label}, {"etcd.yml", label}, {"etcd.yaml.bak", label}, {"0-etcd.yaml", label}, {"etcd.yaml", ""}, {"old/etcd.yaml", label},
+		{"etcd+jsonpatch.yaml", operation}, {"etcd.a+json.yaml", operation}, {"etcd+.yaml", ""}, {"etcd+smp.yaml", label}, {"etcd+json.yaml", label}, {"etcd+merge.yaml", operation},
+		{"etcd+merge.yaml", "# why\n---\n" + label}, {"etcd.yaml", "# why\n---\n" + label}, {"etcd+json.yaml", "# why\n---\n" + operation},
+		{"etcd+merge.yaml", "---\n" + label + "---\n"}, {"etcd.yaml", "%YAML 1.1\n---\n" + label}, {"etcd.yaml", "metadata: {labels: {tier: 1}}\n"},
+		{"etcd+json.yaml", "- {op: replace, path: /metadata/labels/new, value: a}\n"}, {"etcd+json.yaml", "- {op: remove, path: /metadata/labels/new}\n"},
+		{"etcd+json.yaml", "- {op: add, path: /spec/containers/0/env/-, value: {name: A}}\n"},
+		{"etcd.yaml", label, "corednsdeployment.yaml", "spec: [\n"}, {"etcd2.yaml", label, "etcd10+json.yaml", operation}, {"etcd.yaml", label, "etcd/etcd+json.yaml", operation},
+	} {
+		root := patchedNode(t, "kubeadm.yaml", "apiVersion: kubeadm.k8s.io/v1beta4\nkind: InitConfiguration\nlocalAPIEndpoint: {advertiseAddress: 10.0.0.11}\n"+
+			"nodeRegistration: {name: cp1, criSocket: 'unix:///none'}\npatches: {directory: /root/patches}\n---\napiVersion: kubeadm.k8s.io/v1beta4\nkind: ClusterConfiguration\nkubernetesVersion: v1.34.0\n")
+		for file := range slices.Chunk(files, 2) {
+			writeTo(t, filepath.Join(root, "root/patches", file[0]), []byte(file[1]))
+		}
+		ours, theirs := expectedLabels(t, root), "refused"
+		_, _, said := runProgram(t, exec.Command(unshare, "--user", "--map-root-user", "--net", kubeadm, "init", "phase", "etcd", "local", "--rootfs", root, "--config", "/kubeadm.yaml"))
+		if !strings.Contains(said, "failed to patch") {
+			var pod corev1.Pod
+			text, err := os.ReadFile(filepath.Join(root, "etc/kubernetes/manifests/etcd.yaml"))
+			if err := cmp.Or(err, yaml.Unmarshal(text, &pod)); err != nil {
+				t.Fatal(err)
+			}
+			theirs = fmt.Sprint(pod.Labels)
+		}
+		if ours != theirs {
+			t.Errorf("%q: coldplane has %s, and kubeadm %s: %s", files, ours, theirs, said)
+		}
+	}
+}
+
+func expectedLabels(t *testing.T, root string) string {
+	set, err := bundle.Open(t.Context(), []string{root}, bundle.Options{SpoolDir: t.TempDir()})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer set.Close()
+	d, err := drift.OnNode.Get(analyze.New(t.Context(), set, analyze.Options{}).Ctx(set.Nodes[0]))
+	if err != nil {
+		t.Fatal(err)
+	} else if d.Of("etcd").Unpatched != nil || drift.UnreadablePatch(set.Nodes[0]) != nil {
+		return "refused"
+	}
+	return fmt.Sprint(d.Of("etcd").Want.Labels)
 }

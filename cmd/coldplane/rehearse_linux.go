@@ -16,8 +16,8 @@ import (
 
 	"coldplane/cmd/coldplane/internal/rehearse"
 	"coldplane/cmd/coldplane/internal/rehearse/programs"
+	"coldplane/cmd/coldplane/internal/rehearse/sandbox"
 	"coldplane/cmd/coldplane/value"
-	"coldplane/internal/sandbox"
 	"coldplane/report"
 )
 

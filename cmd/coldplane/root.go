@@ -12,7 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"coldplane/cmd/coldplane/internal/plaintext"
-	"coldplane/internal/sandbox"
+	"coldplane/cmd/coldplane/internal/rehearse/sandbox"
 	"coldplane/report"
 )
 

@@ -56,7 +56,7 @@ func kubeletDemands(c *v1beta1.KubeletConfiguration) []demand {
 		{"imageGCHighThresholdPercent", low < high, msg.Sprintf("It must be above imageGCLowThresholdPercent, which is %d.", low)},
 		{"containerLogMaxFiles", ptr.Deref(c.ContainerLogMaxFiles, 5) > 1, msg.Sprintf("It must be at least %s.", "2")},
 		{"maxParallelImagePulls", ptr.Deref(c.MaxParallelImagePulls, 1) <= 1 || !ptr.Deref(c.SerializeImagePulls, false), msg.Text("It needs serializeImagePulls: false.")},
-		{"shutdownGracePeriodCriticalPods", c.ShutdownGracePeriodCriticalPods.Duration <= c.ShutdownGracePeriod.Duration, msg.Sprintf("It must be at most %s.", "shutdownGracePeriod")},
+		{"shutdownGracePeriodCriticalPods", c.ShutdownGracePeriodCriticalPods.Duration <= c.ShutdownGracePeriod.Duration, msg.Text("It must not be longer than shutdownGracePeriod.")},
 		{"evictionSoft", !ungraced, msg.Text("Each signal needs its evictionSoftGracePeriod.")},
 		quantities("containerLogMaxSize", map[string]string{"": cmp.Or(c.ContainerLogMaxSize, "10Mi")}),
 		quantities("systemReserved", c.SystemReserved), quantities("kubeReserved", c.KubeReserved),

@@ -18,8 +18,6 @@ await() {
 start_apiserver() {
 	echo "$token,admin,admin,system:masters" >tokens
 	openssl genrsa -out sa.key 2048
-	kube-apiserver --etcd-servers http://127.0.0.1:2379 --cert-dir certs --token-auth-file tokens --authorization-mode RBAC \
-		--advertise-address 192.0.2.1 --service-cluster-ip-range 10.96.0.0/16 --service-account-issuer https://lab.test \
-		--service-account-key-file sa.key --service-account-signing-key-file sa.key "$@" >kube-apiserver.log 2>&1 &
+	kube-apiserver $APISERVER_FLAGS --cert-dir certs --token-auth-file tokens --authorization-mode RBAC "$@" >kube-apiserver.log 2>&1 &
 	await api /readyz
 }

@@ -55,7 +55,7 @@ func Etcd(ctx context.Context, dir string, minor int) (Answers, error) {
 
 // say returns what a program prints without a network, however it exits.
 func say(ctx context.Context, program string, args ...string) string {
-	out, _ := exec.CommandContext(ctx, "unshare", append([]string{"--net", program}, args...)...).CombinedOutput()
+	out, _ := bare.Command(ctx, "", program, args...).CombinedOutput()
 	return string(out)
 }
 

@@ -13,6 +13,7 @@ import (
 	"strings"
 	"time"
 
+	"coldplane/lab/internal/bare"
 	"coldplane/lab/internal/command"
 	"coldplane/lab/internal/help"
 )
@@ -33,11 +34,10 @@ type program struct {
 }
 
 var (
-	serving   = "--tls-cert-file=tls.crt --tls-private-key-file=tls.key "
+	serving   = "--tls-cert-file=tls.crt --tls-private-key-file=sa.key "
 	delegated = serving + "--master=http://127.0.0.1:1 --authentication-kubeconfig=/last-mistake"
 	baseArgs  = map[string]string{
-		"kube-apiserver": serving + "--etcd-servers=http://127.0.0.1:1 --service-account-issuer=https://lab.test --service-account-key-file=tls.key " +
-			"--service-account-signing-key-file=tls.key --advertise-address=192.0.2.1 --service-cluster-ip-range=10.96.0.0/16 --audit-log-path=- --encryption-provider-config=/last-mistake",
+		"kube-apiserver":          serving + bare.APIServerFlags + " --audit-log-path=- --encryption-provider-config=/last-mistake",
 		"kube-controller-manager": delegated,
 		"kube-scheduler":          delegated,
 		"etcd": "--listen-peer-urls=http://0.0.0.0:2380 --listen-client-urls=http://0.0.0.0:2379 --advertise-client-urls=http://127.0.0.1:2379 " +
@@ -53,8 +53,8 @@ var (
 func (p program) run(args ...string) string {
 	ctx, cancel := context.WithTimeout(p.ctx, time.Minute)
 	defer cancel()
-	cmd := exec.CommandContext(ctx, "unshare", slices.Concat([]string{"--net", p.path}, p.args, args)...)
-	cmd.Dir, cmd.Env = p.dir, []string{"GOGC=off"}
+	cmd := bare.Command(ctx, p.dir, p.path, slices.Concat(p.args, args)...)
+	cmd.Env = append(cmd.Env, "GOGC=off")
 	out, _ := cmd.CombinedOutput() // it always fails
 	return string(out)
 }
@@ -83,7 +83,7 @@ func WriteValues(ctx context.Context, dir, version string, names ...string) erro
 		return err
 	}
 	defer os.RemoveAll(work)
-	if err := command.Run(ctx, "openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=lab.test", "-keyout", work+"/tls.key", "-out", work+"/tls.crt"); err != nil {
+	if err := command.Run(ctx, "openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=lab.test", "-keyout", work+"/sa.key", "-out", work+"/tls.crt"); err != nil {
 		return err
 	}
 	text := fmt.Sprintf(valuesHeader, version)

@@ -26,8 +26,8 @@ var guard = regexp.MustCompile(`^\S+ (--)?(authentication|authorization|encrypti
 // A Result is one upgrade beside its audit.
 type Result struct {
 	record
-	Name, Audit string
-	Mistakes    []string
+	Name, Audit, Rehearsed string
+	Mistakes               []string
 }
 
 // Results are those of one seed.
@@ -37,7 +37,10 @@ type Results []Result
 func Judge(ctx context.Context, coldplane, campaign string) (results Results, err error) {
 	err = series.Each(campaign, func(dir string, r record) error {
 		a, err := auditOf(ctx, coldplane, dir, r.Target)
-		results = append(results, Result{r, filepath.Base(dir), a.result, mistakes(r, a)})
+		if err == nil {
+			a.rehearsed, err = rehearsalOf(ctx, coldplane, dir, r.Target)
+		}
+		results = append(results, Result{r, filepath.Base(dir), a.result, a.rehearsed, mistakes(r, a)})
 		return err
 	})
 	return results, err
@@ -51,6 +54,9 @@ func mistakes(r record, a audit) (found []string) {
 		if a.result == ready && !slices.ContainsFunc(a.Findings, func(f finding) bool { return f.Rule == "UPG505" && strings.Contains(f.Message, " "+namespace+"/") }) {
 			found = append(found, "a drain was stuck in "+namespace+", which the report does not name")
 		}
+	}
+	if a.rehearsed == ready && (r.Failure != "" || slices.ContainsFunc(r.Lost, guard.MatchString)) {
+		found = append(found, "READY after the rehearsal, but the upgrade did harm")
 	}
 	if r.Failure != "" {
 		if a.result == ready {
@@ -94,7 +100,7 @@ func (rs Results) count(audits ...string) (failed, succeeded int) {
 // Print lists every upgrade, and the totals.
 func (rs Results) Print(w io.Writer) {
 	for _, r := range rs {
-		fmt.Fprintf(w, "%-32s %-10s %-30s %s\n", r.Name, r.Audit, cmp.Or(r.Failure, fmt.Sprintf("upgraded, %d lost, %d stuck", len(r.Lost), len(r.Stuck))), strings.Join(r.Ways, ", "))
+		fmt.Fprintf(w, "%-32s %-10s rehearsed: %-10s %-30s %s\n", r.Name, r.Audit, r.Rehearsed, cmp.Or(r.Failure, fmt.Sprintf("upgraded, %d lost, %d stuck", len(r.Lost), len(r.Stuck))), strings.Join(r.Ways, ", "))
 		for _, m := range r.Mistakes {
 			fmt.Fprintln(w, "    "+m)
 		}

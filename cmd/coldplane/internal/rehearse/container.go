@@ -12,7 +12,7 @@ import (
 	"syscall"
 
 	"coldplane/analyze/staticpod"
-	"coldplane/internal/sandbox"
+	"coldplane/cmd/coldplane/internal/rehearse/sandbox"
 	"coldplane/internal/text/lazyregexp"
 )
 

@@ -21,7 +21,7 @@ import (
 	"coldplane/analyze/releases"
 	"coldplane/bundle"
 	"coldplane/cmd/coldplane/internal/rehearse/programs"
-	"coldplane/internal/sandbox"
+	"coldplane/cmd/coldplane/internal/rehearse/sandbox"
 )
 
 // The plain etcd has flags of our own, and ports that no node uses.
@@ -90,7 +90,7 @@ func (r *rehearsal) runRestore(db *etcddb.DB, version releases.Version, in root,
 		args = append(args, "--skip-hash-check")
 		r.omit("The checksum and the write-ahead log: the database is no snapshot, and a restore needs --skip-hash-check.")
 	}
-	p, err := r.Stage.Run(r.ctx, sandbox.Command{Program: tool.Path, Args: args, Root: string(in)})
+	p, err := r.complete(sandbox.Command{Program: tool.Path, Args: args, Root: string(in)})
 	if err == nil && p.Code != 0 {
 		refused(p)
 		err = errStopped

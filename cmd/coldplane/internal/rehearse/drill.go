@@ -17,7 +17,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/cmd/coldplane/internal/get/resources"
 	"coldplane/cmd/coldplane/internal/rehearse/programs"
-	"coldplane/internal/sandbox"
+	"coldplane/cmd/coldplane/internal/rehearse/sandbox"
 	"coldplane/internal/text/msg"
 )
 

@@ -13,7 +13,7 @@ import (
 
 	"coldplane/analyze/host"
 	"coldplane/analyze/staticpod"
-	"coldplane/internal/sandbox"
+	"coldplane/cmd/coldplane/internal/rehearse/sandbox"
 	"coldplane/internal/text/gist"
 	"coldplane/internal/text/lazyregexp"
 )

@@ -18,8 +18,8 @@ import (
 
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/cmd/coldplane/internal/rehearse/sandbox"
 	"coldplane/internal/evidence/masked"
-	"coldplane/internal/sandbox"
 	"coldplane/internal/text/lazyregexp"
 )
 

@@ -19,9 +19,9 @@ import (
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/cmd/coldplane/internal/rehearse/sandbox"
 	"coldplane/internal/evidence/masked"
 	"coldplane/internal/model/patchdir"
-	"coldplane/internal/sandbox"
 	"coldplane/internal/text/gist"
 	"coldplane/internal/text/lazyregexp"
 	"coldplane/internal/text/msg"
@@ -62,7 +62,7 @@ func (n *node) runKubeadm() error {
 	}
 	for _, phase := range [][]string{{"control-plane", "all"}, {"etcd", "local"}} {
 		args := slices.Concat([]string{"init", "phase"}, phase, []string{"--config=" + kubeadmConfig})
-		p, err := n.Stage.Run(n.ctx, sandbox.Command{Program: kubeadm.Path, Args: args, Root: string(in)})
+		p, err := n.complete(sandbox.Command{Program: kubeadm.Path, Args: args, Root: string(in)})
 		if err != nil {
 			return err
 		} else if p.Code != 0 {

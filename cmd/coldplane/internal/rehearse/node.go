@@ -21,7 +21,7 @@ import (
 	"coldplane/analyze/yamlfile"
 	"coldplane/bundle"
 	"coldplane/cmd/coldplane/internal/rehearse/programs"
-	"coldplane/internal/sandbox"
+	"coldplane/cmd/coldplane/internal/rehearse/sandbox"
 )
 
 import corev1 "k8s.io/api/core/v1"

@@ -16,7 +16,7 @@ import (
 	"strings"
 	"time"
 
-	"coldplane/internal/sandbox"
+	"coldplane/cmd/coldplane/internal/rehearse/sandbox"
 	"coldplane/internal/text/gist"
 	"coldplane/internal/text/lazyregexp"
 )
@@ -28,6 +28,15 @@ func (r *rehearsal) start(c sandbox.Command) (*sandbox.Process, error) {
 		r.running = append(r.running, p)
 	}
 	return p, err
+}
+
+// complete runs a program to its end.
+func (r *rehearsal) complete(c sandbox.Command) (*sandbox.Process, error) {
+	p, err := r.start(c)
+	if err == nil {
+		<-p.Done
+	}
+	return p, cmp.Or(r.ctx.Err(), err)
 }
 
 var (

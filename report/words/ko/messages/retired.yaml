@@ -182,3 +182,7 @@
 "It differs from what kubeadm writes in %s.": "kubeadm이 작성하는 내용과 다른 부분은 %s입니다."
 "%s This may be over, because the logs stop on %s and etcd was still written to on %s.": "%s 로그는 %s에 끝나고 etcd에는 %s에도 쓰기가 있었으므로 이미 끝났을 수 있습니다."
 "%s It was last logged at %s and has not recurred for %s.": "%s %s에 마지막으로 기록되었고 %s 동안 재발하지 않았습니다."
+"%s will not start with --%s=%s from a patch.": "%s은(는) 패치의 --%s=%s 설정으로는 시작되지 않습니다."
+"has no rules": "rules가 없습니다"
+"has no level in rule %d": "%d번째 규칙에 level이 없습니다"
+"has the invalid level %s in rule %d (expected one of %s)": "%[2]d번째 규칙의 level %[1]s이(가) 잘못되었습니다(가능한 값: %[3]s)"

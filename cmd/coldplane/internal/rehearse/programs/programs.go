@@ -13,7 +13,7 @@ import (
 	"strings"
 
 	"coldplane/analyze/releases"
-	"coldplane/internal/sandbox"
+	"coldplane/cmd/coldplane/internal/rehearse/sandbox"
 	"coldplane/internal/text/lazyregexp"
 )
 

@@ -1,0 +1,56 @@
+package flagvalue
+
+import (
+	"strings"
+	"testing"
+
+	"coldplane/analyze/releases"
+	"coldplane/analyze/running"
+	"coldplane/analyze/staticpod"
+)
+
+func TestRefusals(t *testing.T) {
+	for command, want := range map[string]string{
+		"etcd --quota-backend-bytes=8Gi":                                        "without a unit",
+		"etcd --quota-backend-bytes=$(QUOTA) --log-level=INFO":                  "",
+		"etcd --heartbeat-interval=500":                                         "five heartbeat intervals",
+		"etcd --heartbeat-interval=500 --election-timeout=2500":                 "",
+		"etcd --heartbeat-interval=500 --election-timeout=$(T)":                 "",
+		"etcd --listen-metrics-urls=http://[::]:2381,0.0.0.0:80":                "a URL",
+		"kube-apiserver --profiling --tls-min-version=":                         "",
+		"kube-apiserver --service-account-max-token-expiration=0s":              "",
+		"kube-apiserver --service-account-max-token-expiration=10m":             "at least 1h",
+		"kube-apiserver --authorization-mode=Node,rbac":                         "one of ABAC",
+		"kube-apiserver --authorization-mode=Node,Webhook":                      "--authorization-webhook-config-file",
+		"kube-apiserver --event-ttl=7d --event-ttl=168h":                        "",
+		"kube-controller-manager --mirroring-max-endpoints-per-subset=1000":     "",
+		"kube-controller-manager --mirroring-max-endpoints-per-subset=1001":     "at most 1000",
+		"kube-scheduler --leader-elect --leader-elect-renew-deadline=20s":       "last longer",
+		"kube-scheduler --leader-elect=false --leader-elect-renew-deadline=20s": "",
+		"kube-scheduler --leader-elect-retry-period=9s":                         "1.2 retry periods",
+	} {
+		var tokens []running.Token
+		words, got := strings.Fields(command), ""
+		for _, word := range words[1:] {
+			name, value, has := strings.Cut(word[2:], "=")
+			tokens = append(tokens, running.FlagTokens(words[0], staticpod.Flag{Name: name, Value: value, Bare: !has})...)
+		}
+		for _, r := range Refusals(words[0], 34, tokens, true) {
+			got += r.Why.String()
+		}
+		if !strings.Contains(got, want) || want == "" && got != "" {
+			t.Errorf("%s: %q, want %q", command, got, want)
+		}
+	}
+}
+
+func TestEveryDefaultIsAccepted(t *testing.T) {
+	for key, specs := range surveyed() {
+		program, flag, _ := strings.Cut(key, " ")
+		for minor, s := range specs {
+			if usual := releases.Default(program, flag); usual != "" && s.refuses(usual) != "" {
+				t.Errorf("%s=%s in minor %d: %s", key, usual, minor, s.refuses(usual))
+			}
+		}
+	}
+}
