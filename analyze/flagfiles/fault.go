@@ -4,6 +4,7 @@ import (
 	"errors"
 	"slices"
 
+	"coldplane/bundle"
 	"coldplane/bundle/decode/yamldoc"
 	"coldplane/internal/text/msg"
 )
@@ -11,11 +12,14 @@ import (
 // A Fault is what makes a component refuse a configuration file at its start.
 type Fault struct {
 	Line    int
-	Says    string   // completes "the file …"
-	Message msg.Text // Says, translatable
+	Says    string       // completes "the file …"
+	Message msg.Text     // Says, translatable
+	In      *bundle.File // the file that it is in, if the configuration only names that; else nil
 }
 
-func fault(line int, says msg.Text) *Fault { return &Fault{line, says.String(), says} }
+func fault(line int, says msg.Text) *Fault {
+	return &Fault{Line: line, Says: says.String(), Message: says}
+}
 
 // kinds are what the files of flags must be; the API server also takes the older name
 // of an EncryptionConfiguration.

@@ -36,8 +36,8 @@ func (c *Content) followFiles(program *config.Component, dir string) {
 		case staticpod.Host:
 			if named := Read(program.Node(), at.HostPath, flag); bundle.IsAbsent(named.Err) && program.Node().OfWholeDisk() {
 				c.unusable = fault(doc.Line(pointer), msg.Sprintf("names %s, which does not exist", name))
-			} else if named.Fault != nil {
-				c.unusable = fault(doc.Line(pointer), msg.Sprintf("names %s, which %s", name, named.Fault.Message))
+			} else if named.Fault != nil && named.File.Size > 0 { // an empty one gives the defaults
+				c.unusable, named.Fault.In = named.Fault, named.File
 			}
 		}
 	}

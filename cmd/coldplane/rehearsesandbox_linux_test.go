@@ -46,7 +46,7 @@ func TestSlowRehearsalTouchesNothing(t *testing.T) {
 	for name, text := range map[string]string{
 		"kube-scheduler": string(script),
 		"webhook.conf":   kubeconfig,
-		"policy.yaml":    "{apiVersion: audit.k8s.io/v1, kind: Policy, rules: [{level: Metadata}]}",
+		"policy.yaml":    "{apiVersion: audit.k8s.io/v1, kind: Policy, rules: [{level: Metadata, users: [coldplane-rehearsal-client]}]}",
 		"tracing.yaml":   "{apiVersion: apiserver.config.k8s.io/v1, kind: TracingConfiguration, samplingRatePerMillion: 1000000, endpoint: 'unix://" + socket + "'}",
 		"keys.yaml":      "{apiVersion: apiserver.config.k8s.io/v1, kind: EncryptionConfiguration, resources: [{resources: [secrets], providers: [{kms: {apiVersion: v2, name: a, endpoint: 'unix://" + socket + "'}}]}]}",
 	} {
@@ -57,7 +57,7 @@ func TestSlowRehearsalTouchesNothing(t *testing.T) {
 	}
 	mountInto(t, root, "kube-apiserver", outside)
 	addFlags(t, root, "kube-apiserver", "--audit-log-path="+outside+"/audit.log", "--audit-policy-file="+outside+"/policy.yaml", "--audit-webhook-config-file="+outside+"/webhook.conf",
-		"--audit-webhook-batch-max-wait=100ms", "--tracing-config-file="+outside+"/tracing.yaml", "--encryption-provider-config="+outside+"/keys.yaml")
+		"--audit-webhook-batch-max-wait=100ms", "--audit-webhook-initial-backoff=1ms", "--audit-webhook-batch-max-size=1", "--tracing-config-file="+outside+"/tracing.yaml", "--encryption-provider-config="+outside+"/keys.yaml")
 	editFile(t, root+"/etc/kubernetes/manifests/kube-scheduler.yaml", "    - kube-scheduler\n", "    - "+trap+"\n")
 	editFile(t, root+"/etc/kubernetes/manifests/etcd.yaml", "    image:", "    env: [{name: LD_PRELOAD, value: "+trap+"}]\n    image:")
 

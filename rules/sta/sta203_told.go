@@ -1,6 +1,7 @@
 package sta
 
 import (
+	"cmp"
 	"path"
 	"slices"
 
@@ -40,15 +41,15 @@ func badConfigs(p *analyze.Pass, versions *running.Node) (named []string) {
 				continue
 			}
 			if fault, certain := c.FaultIn(v.Minor); fault != nil {
-				confidence := report.Certain
+				file, confidence := cmp.Or(fault.In, c.File), report.Certain
 				if !certain {
 					confidence = report.Probable
 				}
 				named = append(named, name)
-				p.Report(analyze.Finding{Subject: name + " --" + flag.Name, Severity: report.Critical, Confidence: confidence, Component: runsIn(p, name), Reason: reason.InvalidConfigFile, Args: report.Args{Flag: flag.Name, Path: c.File.Origin},
-					Text:     msg.Sprintf("%s cannot start because %s is invalid. The file %s.", name, c.File.Origin, fault.Message),
-					Evidence: []analyze.Evidence{analyze.See(c.File.Line(fault.Line), fault.Says), analyze.Context(flag.Ref, flag.Text())},
-					Defect:   defect.BadConfigFile{Of: name, Place: msg.Sprintf("%s, line %d", c.File.Origin, fault.Line)}})
+				p.Report(analyze.Finding{Subject: name + " --" + flag.Name, Severity: report.Critical, Confidence: confidence, Component: runsIn(p, name), Reason: reason.InvalidConfigFile, Args: report.Args{Flag: flag.Name, Path: file.Origin},
+					Text:     msg.Sprintf("%s cannot start because %s is invalid. The file %s.", name, file.Origin, fault.Message),
+					Evidence: []analyze.Evidence{analyze.See(file.Line(fault.Line), fault.Says), analyze.Context(flag.Ref, flag.Text())},
+					Defect:   defect.BadConfigFile{Of: name, Place: msg.Sprintf("%s, line %d", file.Origin, fault.Line)}})
 				continue
 			}
 			if c.Err != nil || c.Removed() == 0 || v.Minor < c.Removed() {

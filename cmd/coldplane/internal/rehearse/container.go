@@ -88,7 +88,7 @@ func (c *container) readCommand() error {
 		default:
 			c.env = append(c.env, e.Name+"="+e.Value)
 		}
-		if !e.Dynamic {
+		if !e.Dynamic && len(e.Value) <= 256 { // a long one could be repeated without bound
 			known = append(known, "$("+e.Name+")", e.Value)
 		}
 	}

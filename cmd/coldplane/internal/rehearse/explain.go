@@ -76,6 +76,16 @@ func (c *container) explain(err error) error {
 	switch c.step.Error = words; {
 	case limitReached(c.process) != "":
 		c.step.doubt("%s", limitReached(c.process))
+	case errors.Is(err, errFinal) && c.name != staticpod.APIServer:
+		c.step.Error = gist.Elide(refusedLease.FindString(c.process.Log()), 400)
+		_, noSockets := host.Sockets.Get(c.facts)
+		unseenProxy := noSockets != nil && strings.Contains(c.step.Error, "connection refused") && !strings.Contains(c.step.Error, ":6443")
+		unsure := slices.ContainsFunc(c.started, func(other *container) bool { return other.altered || other.callsOut })
+		if flag, _ := c.pod.Flag("kubeconfig"); unseenProxy || unsure || c.altered || c.anyStandIns || c.providerLost() || c.data == nil && strings.Contains(c.step.Error, "forbidden") {
+			c.step.doubt("%s does not get its lease, perhaps only in the rehearsal.", c.name)
+		} else {
+			c.step.fail(cmp.Or(flag.Ref, c.at("command")), "%s runs, but its requests to the API server fail, so it does not get its lease.", c.name)
+		}
 	case errors.Is(err, errFinal) && !c.altered && c.data != nil && !c.data.DB.Scrubbed():
 		flag, _ := c.pod.Flag("encryption-provider-config")
 		c.step.Error = unreadable.FindString(c.process.Log())

@@ -36,9 +36,6 @@ func (c *container) awaitHealth() error {
 	if err := c.await(c.process, startPatience, c.ownCheck(own)); err != nil {
 		return c.explain(err)
 	}
-	if c.name == staticpod.APIServer {
-		c.api = own
-	}
 	spec := c.pod.Spec.Containers[c.pod.Main()]
 	for i, probe := range []*corev1.Probe{spec.StartupProbe, spec.LivenessProbe, spec.ReadinessProbe} {
 		name := []string{"startupProbe", "livenessProbe", "readinessProbe"}[i]
@@ -62,6 +59,9 @@ func (c *container) awaitHealth() error {
 			c.step.fail(c.at(name), "%s runs, but fails its %s: %v.", c.name, name, err)
 		}
 		break
+	}
+	if c.name == staticpod.APIServer && c.step.Outcome != Failed {
+		c.api = own
 	}
 	return nil
 }
@@ -96,14 +96,34 @@ func (c *container) ownCheck(own client) func() error {
 	case c.value("secure-port", "") == "0":
 		return func() error { return nil }
 	case c.name == staticpod.Scheduler && c.programs[c.name].Release.Minor >= 31:
-		return own.check("/readyz")
+		return c.leads(own.check("/readyz"))
 	case c.name == staticpod.Scheduler:
-		return own.check("/healthz")
+		return c.leads(own.check("/healthz"))
 	}
-	return func() error { // it lists its controllers once it leads and has started them all
+	return c.leads(func() error { // it lists its controllers once it leads and has started them all
 		body, err := own.do(http.MethodGet, "/healthz?verbose", nil, nil)
 		if err == nil && bytes.Count(body, []byte("[+]")) < 2 {
 			err = errors.New("it has not started its controllers")
+		}
+		return err
+	})
+}
+
+var refusedLease = lazyregexp.New(`(?i:error retrieving (?:resource|lease) lock|error initially creating|failed to list \*v1.Node).*(?:is forbidden|Unauthorized|x509: |not found|connection refused).*`)
+
+// leads adds to a check that the program gets its lease, if it asks for one.
+func (c *container) leads(ready func() error) func() error {
+	return func() error {
+		err := ready()
+		if err == nil {
+			time.Sleep(500 * time.Millisecond) // the scheduler asks only once it is ready
+		}
+		switch log := c.process.Log(); {
+		case strings.Contains(log, "acquired lease"):
+		case len(refusedLease.FindAllString(log, 4)) == 4:
+			return errFinal
+		case strings.Contains(log, "ttempting to acquire"):
+			return errors.New("it has not got its lease")
 		}
 		return err
 	}

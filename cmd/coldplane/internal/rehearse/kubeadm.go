@@ -191,3 +191,9 @@ func (c *container) sourceOf(flag string) (at bundle.Ref) {
 	}
 	return at
 }
+
+// pinned reports that a patch or kubeadm-config chooses the tag of the image.
+func (c *container) pinned() bool {
+	present, _ := drift.OnNode.Get(c.facts) // kubeadm has run with it
+	return present.Of(c.name) != nil && present.Of(c.name).Pinned != "" || c.name == staticpod.Etcd && present.Config.Doc.String("/etcd/local/imageTag") != ""
+}

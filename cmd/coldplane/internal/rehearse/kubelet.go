@@ -93,6 +93,7 @@ func (c *container) kubeletFields(pod *corev1.Pod) map[string]string {
 			fields[field] += string(text)
 		}
 	}
+	note("serviceAccountName", pod.Spec.ServiceAccountName != "")
 	note("hostNetwork", !pod.Spec.HostNetwork)
 	note("placement", len(pod.Spec.NodeSelector) > 0 || pod.Spec.Affinity != nil || pod.Spec.RuntimeClassName != nil, pod.Spec.NodeSelector, pod.Spec.Affinity, pod.Spec.RuntimeClassName)
 	if s := pod.Spec.SecurityContext; s != nil {
@@ -103,7 +104,7 @@ func (c *container) kubeletFields(pod *corev1.Pod) map[string]string {
 			note("other containers", true, spec.Name, spec.Image)
 			continue
 		}
-		if c.upgrading() { // the tag is new by design
+		if c.upgrading() && !c.pinned() { // the tag is new by design
 			spec.Image = path.Dir(spec.Image)
 		}
 		note("image", true, spec.Image)

@@ -41,7 +41,7 @@ func (r *rehearsal) complete(c sandbox.Command) (*sandbox.Process, error) {
 
 var (
 	errExited = errors.New("it exited")
-	errFinal  = errors.New("waiting does not help")
+	errFinal  = errors.New("the same error keeps coming")
 )
 
 // await repeats a check until it succeeds. Otherwise it returns errExited, or the check's last error.

@@ -1,7 +1,6 @@
 # Configuration files and values that a program refuses.
 "names %s, which is not mounted into the pod": "파드에 마운트되지 않은 %s을(를) 가리킵니다"
 "names %s, which does not exist": "존재하지 않는 %s을(를) 가리킵니다"
-"names %s, which %s": "%s을(를) 가리키는데, 그 파일은 %s"
 "cannot be decoded": "디코딩할 수 없습니다"
 "has %s, which needs Kubernetes 1.%d": "%s을(를) 쓰는데, 여기에는 Kubernetes 1.%d이(가) 필요합니다"
 "has the unknown field %s": "알 수 없는 필드 %s이(가) 있습니다"
