@@ -129,7 +129,7 @@ var OnNode = &analyze.Fact[*Node]{
 					d.comparePatched(plain)
 					d.findConfigured()
 					if len(d.Patched) == 0 {
-						d.Refused = refused(plain)
+						d.Refused = PodRefusal(plain)
 					}
 				}
 			}

@@ -148,7 +148,7 @@ func patchedPod(pod *corev1.Pod, files []*bundle.File) (*corev1.Pod, error) {
 	if i < 0 || len(all[i].Command) == 0 {
 		return nil, &PatchError{files[len(files)-1], errors.New("it removes the container or the command of " + pod.Name)}
 	}
-	if err := refused(out); err != nil {
+	if err := PodRefusal(out); err != nil {
 		return nil, &PatchError{files[len(files)-1], fmt.Errorf("the kubelet refuses the patched pod, because %w", err)}
 	}
 	all[0], all[i] = all[i], all[0]

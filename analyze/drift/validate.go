@@ -12,9 +12,9 @@ import (
 	"coldplane/internal/evidence/masked"
 )
 
-// refused says why the kubelet would refuse a pod, or returns nil. It has the parts of the validation
+// PodRefusal says why the kubelet would refuse a pod, or returns nil. It has the parts of the validation
 // of pods that a patch or a volume can break although the manifest has each of its values, or by a new label or annotation.
-func refused(pod *corev1.Pod) error {
+func PodRefusal(pod *corev1.Pod) error {
 	for _, key := range slices.Sorted(maps.Keys(pod.Labels)) {
 		if value := pod.Labels[key]; !qualified(key) || value != masked.Unknown && len(validation.IsValidLabelValue(value)) > 0 {
 			return fmt.Errorf("the label %q is invalid", key)
@@ -44,6 +44,11 @@ func refused(pod *corev1.Pod) error {
 		if at, ok := twice(c.VolumeMounts, func(m corev1.VolumeMount) string { return m.MountPath }); ok {
 			return fmt.Errorf("%s is mounted twice", at)
 		}
+		for _, p := range []*corev1.Probe{c.StartupProbe, c.LivenessProbe, c.ReadinessProbe} {
+			if p != nil && p.HTTPGet != nil && (p.Exec != nil || p.TCPSocket != nil || p.GRPC != nil) {
+				return fmt.Errorf("a probe of the container %q has two handlers", c.Name)
+			}
+		}
 		for _, resource := range slices.Sorted(maps.Keys(c.Resources.Limits)) {
 			if request, limit := c.Resources.Requests[resource], c.Resources.Limits[resource]; request.Cmp(limit) > 0 {
 				return fmt.Errorf("the %s request of %s is above its limit of %s", resource, &request, &limit)
@@ -59,7 +64,7 @@ func qualified(name string) bool { return len(validation.IsQualifiedName(name)) 
 func twice[T any](items []T, key func(T) string) (string, bool) {
 	seen := map[string]bool{}
 	for _, item := range items {
-		if seen[key(item)] {
+		if seen[key(item)] && !strings.Contains(key(item), masked.Unknown) {
 			return key(item), true
 		}
 		seen[key(item)] = true

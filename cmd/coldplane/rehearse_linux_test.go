@@ -158,12 +158,13 @@ func TestSlowRehearseAnEdit(t *testing.T) {
 
 	root := unpackedNode(t, healthyBundle)
 	addFlags(t, root, "kube-controller-manager", "--concurrent-job-syncs=0")
-	editFile(t, root+"/etc/kubernetes/manifests/kube-scheduler.yaml", "      requests:\n", "      limits: {cpu: 1m}\n      requests:\n")
+	editFile(t, root+"/etc/kubernetes/manifests/kube-scheduler.yaml", "imagePullPolicy: IfNotPresent", "imagePullPolicy: Sometimes")
 	expectRehearsal(t, rehearseCommand(t, root), exitFindings, "^FAILED", `concurrent-job-syncs.* See /etc/kubernetes/manifests/kube-controller-manager.yaml, line 13\.`, "refuses the pod of kube-scheduler")
 
 	root = unpackedNode(t, healthyBundle)
 	addFlags(t, root, "kube-scheduler", "--leader-elect-resource-name=other", "--leader-elect-retry-period=200ms")
-	expectRehearsal(t, rehearseCommand(t, root), exitFindings, "kube-scheduler .* does not get its lease", "forbidden")
+	editFile(t, root+"/etc/kubernetes/manifests/etcd.yaml", "    image:", "    securityContext: {runAsNonRoot: true, readOnlyRootFilesystem: true}\n    image:")
+	expectRehearsal(t, rehearseCommand(t, root), exitFindings, "kube-scheduler .* does not get its lease", "forbidden", "runAsNonRoot and would run as root")
 
 	// The throwaway keys keep a mismatch.
 	expectRehearsal(t, rehearseCommand(t, "../../testdata/corpus/apiserver-key-mismatch"), exitFindings, "private key does not match")

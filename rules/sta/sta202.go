@@ -50,6 +50,7 @@ func missingFiles(p *analyze.Pass) error {
 		volumes(p, pod)
 		astray := misled(p, pod)
 		readOnlyData(p, pod)
+		readOnlyLog(p, pod)
 		done := map[string]bool{}
 		for _, u := range pod.Files() {
 			if !done[u.Path] && !astray[u.Mount.Volume] {
@@ -311,6 +312,20 @@ func readOnlyData(p *analyze.Pass, pod *staticpod.Pod) {
 			Text:     msg.Sprintf("etcd cannot start because its data volume %s is mounted read-only.", m.MountPath),
 			Evidence: []analyze.Evidence{analyze.See(m.MountRef, "mountPath: "+m.MountPath), analyze.Context(dir.Ref, dir.Text())},
 			Defect:   defect.ReadOnlyMount{MountPath: m.MountPath, Manifest: m.MountRef}})
+	}
+}
+
+// readOnlyLog reports an API server that will not be able to open its audit log.
+func readOnlyLog(p *analyze.Pass, pod *staticpod.Pod) {
+	log, _ := pod.Flag("audit-log-path")
+	if !path.IsAbs(log.Value) || log.Dynamic || pod.Component() != staticpod.APIServer || isBroken(p, staticpod.APIServer) {
+		return
+	}
+	if m := pod.Resolve(pod.Main(), log.Value); m.ReadOnly {
+		p.Report(analyze.Finding{Subject: "kube-apiserver --audit-log-path", Severity: report.High,
+			Text:     msg.Sprintf("kube-apiserver cannot start because its audit log is in %s, which is mounted read-only.", m.MountPath),
+			Evidence: []analyze.Evidence{analyze.See(log.Ref, log.Text()), analyze.Context(m.MountRef, "mountPath: "+m.MountPath)},
+			Defect:   defect.Misconfigured{At: log.Ref, Edit: msg.Sprintf("Correct %s.", "--"+log.Name)}})
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 
 	"coldplane/analyze"
 	"coldplane/analyze/cri"
+	"coldplane/analyze/drift"
 	"coldplane/analyze/logs"
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/running"
@@ -53,4 +54,14 @@ func refusedValues(p *analyze.Pass, versions *running.Node, log *logs.Node, view
 func isBroken(p *analyze.Pass, c report.ComponentName) bool {
 	h, _ := health.OnNode.Try(p, p.Node()) // always there
 	return h.Of(c).Broken()
+}
+
+// refusedPod reports a manifest that the kubelet can decode and does not accept, unless a container has shown what became of it.
+func refusedPod(p *analyze.Pass, c *config.Component) {
+	if err := drift.PodRefusal(&c.Pod.Pod); err != nil && !isBroken(p, c.Name) && c.Pod.MirrorStatus() == nil {
+		at := c.Pod.Ref("/spec")
+		p.Report(analyze.Finding{Subject: "pod of " + string(c.Name), Component: c.Name, Severity: report.High, Confidence: report.Probable, Reason: reason.InvalidConfigFile,
+			Text: msg.Sprintf("The kubelet refuses the pod of %s: %s.", c.Name, err), Evidence: []analyze.Evidence{analyze.See(at, err.Error())},
+			Defect: defect.Misconfigured{At: at, Edit: msg.Sprintf("Correct %s.", c.Pod.File().Name())}})
+	}
 }

@@ -33,6 +33,8 @@ func forecast(p *analyze.Pass) *upgraded.Forecast {
 func reportedBy(p *analyze.Pass, f report.Finding) string {
 	_, rejected := f.Defect.(defect.Flag)
 	switch {
+	case f.Rule == "STA203" && strings.HasPrefix(f.Subject, "pod of "):
+		return "" // newValues has it
 	case f.Rule == missingFiles, f.Rule == "STA203" && f.Reason == reason.InvalidConfigFile && f.Component != component.Kubelet:
 		return "UPG303"
 	case f.Rule == "STA203" && rejected && !inPatch(p, f.Evidence[0]):

@@ -11,6 +11,7 @@ import (
 
 func TestRefusals(t *testing.T) {
 	for command, want := range map[string]string{
+		"kube-scheduler --tls-cipher-suites=TLS_AES_256_GCM_SHA384":             "HTTP/2",
 		"etcd --quota-backend-bytes=8Gi":                                        "without a unit",
 		"etcd --quota-backend-bytes=$(QUOTA) --log-level=INFO":                  "",
 		"etcd --heartbeat-interval=500":                                         "five heartbeat intervals",

@@ -2,6 +2,7 @@ package flagvalue
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"coldplane/analyze/staticpod"
@@ -40,6 +41,11 @@ var relations = []relation{
 	}},
 	{[]string{"disable-admission-plugins", "enable-admission-plugins"}, msg.Text("A plugin cannot be both enabled and disabled."), func(f flags) bool {
 		return slices.ContainsFunc(f.list("disable-admission-plugins"), func(p string) bool { return slices.Contains(f.list("enable-admission-plugins"), p) })
+	}},
+	{[]string{"tls-cipher-suites", "tls-min-version"}, msg.Text("HTTP/2 needs an ECDHE suite with AES_128_GCM_SHA256."), func(f flags) bool {
+		suites := f.value("tls-cipher-suites")
+		return suites != "" && f.value("tls-min-version") != "VersionTLS13" && f.value("disable-http2-serving") != "true" &&
+			!strings.Contains(suites, "ECDHE_RSA_WITH_AES_128_GCM_SHA256") && !strings.Contains(suites, "ECDHE_ECDSA_WITH_AES_128_GCM_SHA256")
 	}},
 	needs("oidc-issuer-url", "", "oidc-client-id"),
 	needs("oidc-client-id", "", "oidc-issuer-url"),

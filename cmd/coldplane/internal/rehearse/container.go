@@ -11,6 +11,7 @@ import (
 	"strings"
 	"syscall"
 
+	"coldplane/analyze/drift"
 	"coldplane/analyze/staticpod"
 	"coldplane/cmd/coldplane/internal/rehearse/sandbox"
 	"coldplane/internal/text/lazyregexp"
@@ -56,7 +57,7 @@ func (c *container) run(data store) (err error) {
 	if err != nil {
 		return err
 	}
-	c.process, err = c.start(sandbox.Command{Program: c.programs[c.name].Path, Args: c.args, Env: c.env, Root: string(c.root), ReadOnly: readOnly})
+	c.process, err = c.start(sandbox.Command{Program: c.programs[c.name].Path, Args: c.args, Env: c.env, Root: string(c.root), ReadOnly: readOnly, ReadOnlyRoot: c.security().readOnlyRoot})
 	if err != nil {
 		return err
 	}
@@ -72,6 +73,14 @@ var (
 // readCommand takes the arguments and the environment from the manifest. The program never comes from there.
 func (c *container) readCommand() error {
 	spec := c.pod.Spec.Containers[c.pod.Main()]
+	if err := drift.PodRefusal(&c.pod.Pod); err != nil { // the API server, which knows more, may never run
+		c.step.fail(c.pod.Ref("/spec"), "The kubelet refuses the pod of %s: %v.", c.name, err)
+		return errStopped
+	}
+	if len(spec.Command) > 0 && (strings.HasPrefix(spec.Command[0], "-") || strings.Contains(spec.Command[0], " -")) {
+		c.step.fail(c.at("command"), "The first item of the command of %s is no program, but has a flag.", c.name)
+		return errStopped
+	}
 	if len(spec.Command) == 0 || strings.TrimPrefix(spec.Command[0], "/usr/local/bin/") != c.name {
 		c.step.doubt("The manifest of %s starts another command than %[1]s. Nothing from the input is run.", c.name)
 		return errStopped

@@ -97,7 +97,9 @@ func (n *node) checkFiles() {
 		if decided || f.Node != n.Name && f.Node != "" || f.Kind == report.Risk || !f.Severity.AtLeast(report.High) || f.Confidence == report.Possible {
 			continue
 		}
-		if step, at := n.step(n.Name, f.Rule), f.Evidence[0]; f.Rule == "STA203" && f.Confidence == report.Certain {
+		if f.Rule == "STA211" || f.Rule == "STA212" { // a controller or an API is off, which is no matter of starting
+			n.omit("Whether the cluster can do without what is switched off: %s", f.Message)
+		} else if step, at := n.step(n.Name, f.Rule), f.Evidence[0]; f.Rule == "STA203" && f.Confidence == report.Certain {
 			step.fail(bundle.Ref{Path: at.Path, Line: at.Line}, "From the files alone: %s", f.Message)
 		} else {
 			step.doubt("From the files alone: %s", f.Message)

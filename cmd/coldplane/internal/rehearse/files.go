@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"os"
 	"path"
 	"slices"
 	"strings"
@@ -84,7 +85,10 @@ func (c *container) provide(name, flag string) error {
 		delete(c.provided, name)
 		return err
 	}
-	return c.place(name, text)
+	if err := c.place(name, text); err != nil || !c.forbids(f) {
+		return err
+	}
+	return os.Chmod(c.root.path(name), 0)
 }
 
 // place gives the container a file, and keeps it for the diagnosis.

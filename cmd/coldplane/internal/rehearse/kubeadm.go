@@ -137,7 +137,7 @@ func (n *node) kubeadmRefused(step *Step, p *sandbox.Process, present *drift.Nod
 	case strings.Contains(words, "patch"):
 		step.fail(n.Ref(patches.Path), "kubeadm fails on a patch.")
 	default:
-		step.fail(present.Config.Ref(""), "kubeadm cannot read its configuration.")
+		step.fail(present.Config.Ref("").At(0, ""), "kubeadm cannot read its configuration.")
 	}
 }
 
@@ -150,7 +150,7 @@ func (n *node) readWritten(step *Step, in root, present *drift.Node, patches pat
 		} else if err := cmp.Or(err, n.evidence.write(manifestPath(name), text)); err != nil {
 			return err
 		}
-		old, source := n.manifests.Component(name), present.Config.Ref("")
+		old, source := n.manifests.Component(name), present.Config.Ref("").At(0, "")
 		if old == nil {
 			step.doubt("The node has no manifest of %s to upgrade.", name)
 			return errStopped

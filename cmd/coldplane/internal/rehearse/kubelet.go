@@ -59,10 +59,7 @@ func (c *container) mountVolumes() (readOnly map[string]bool, err error) {
 // checkPod judges what the kubelet and the runtime would do with the rest of the manifest.
 func (c *container) checkPod() {
 	spec, program := c.pod.Spec.Containers[c.pod.Main()], c.programs[c.name]
-	ran := c.ran(c.name)
-	if c.upgrading() && c.manifests.Component(c.name) != nil {
-		ran = &c.manifests.Component(c.name).Pod
-	}
+	ran := c.before()
 	now, before := c.kubeletFields(&c.pod.Pod), c.kubeletFields(ran)
 	for _, field := range slices.Sorted(maps.Keys(now)) {
 		if unknown := ran == nil && field == "image"; now[field] != before[field] && !unknown {
@@ -79,7 +76,16 @@ func (c *container) checkPod() {
 	} else if !limit.IsZero() && limit.Value() < 2*used {
 		c.step.doubt("%s takes %d MiB at its start, which is close to its memory limit of %s.", c.name, used>>20, limit)
 	}
+	c.checkUser()
 	c.validatePod()
+}
+
+// before returns the pod as it has run, or nil.
+func (c *container) before() *corev1.Pod {
+	if c.upgrading() {
+		return &c.manifests.Component(c.name).Pod
+	}
+	return c.ran(c.name)
 }
 
 // kubeletFields are the settings that can keep a pod from running and that the sandbox does not apply. For kubeadm's own, only the image is not "".
@@ -96,9 +102,8 @@ func (c *container) kubeletFields(pod *corev1.Pod) map[string]string {
 	note("serviceAccountName", pod.Spec.ServiceAccountName != "")
 	note("hostNetwork", !pod.Spec.HostNetwork)
 	note("placement", len(pod.Spec.NodeSelector) > 0 || pod.Spec.Affinity != nil || pod.Spec.RuntimeClassName != nil, pod.Spec.NodeSelector, pod.Spec.Affinity, pod.Spec.RuntimeClassName)
-	if s := pod.Spec.SecurityContext; s != nil {
-		note("securityContext", s.RunAsUser != nil || s.RunAsNonRoot != nil || s.Sysctls != nil || s.AppArmorProfile != nil || s.SeccompProfile != nil && s.SeccompProfile.LocalhostProfile != nil, s)
-	}
+	untried := c.securityOf(pod).untried
+	note("securityContext", untried != nil, untried)
 	for _, spec := range slices.Concat(pod.Spec.InitContainers, pod.Spec.Containers) {
 		if spec.Name != c.pod.Spec.Containers[c.pod.Main()].Name {
 			note("other containers", true, spec.Name, spec.Image)
@@ -109,7 +114,6 @@ func (c *container) kubeletFields(pod *corev1.Pod) map[string]string {
 		}
 		note("image", true, spec.Image)
 		note("imagePullPolicy", spec.ImagePullPolicy == corev1.PullAlways)
-		note("securityContext", spec.SecurityContext != nil, spec.SecurityContext)
 		note("lifecycle", spec.Lifecycle != nil)
 		note("envFrom", spec.EnvFrom != nil || slices.ContainsFunc(spec.Env, func(e corev1.EnvVar) bool {
 			return e.ValueFrom != nil && e.ValueFrom.FieldRef == nil && e.ValueFrom.ResourceFieldRef == nil

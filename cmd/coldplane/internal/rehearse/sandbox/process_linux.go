@@ -23,10 +23,11 @@ const ProgramDir = "/.program/"
 
 // A Command is a program with all that it can see.
 type Command struct {
-	Program   string // on the host
-	Args, Env []string
-	Root      string          // a directory in the stage's Scratch
-	ReadOnly  map[string]bool // says of some paths in Root whether they can be written. The others can.
+	Program      string // on the host
+	Args, Env    []string
+	Root         string          // a directory in the stage's Scratch
+	ReadOnly     map[string]bool // says of some paths in Root whether they are read-only
+	ReadOnlyRoot bool            // says so of the others
 }
 
 // A Process is a Command that has been started.
@@ -97,7 +98,10 @@ func (c Command) options() []string {
 		o = append(o, "--ro-bind", library, library)
 	}
 	inside := ProgramDir + filepath.Base(c.Program)
-	return slices.Concat(o, []string{"--ro-bind", c.Program, inside, inside}, c.Args)
+	if o = append(o, "--ro-bind", c.Program, inside); c.ReadOnlyRoot {
+		o = append(o, "--remount-ro", "/")
+	}
+	return slices.Concat(o, []string{inside}, c.Args)
 }
 
 // libraries adds the loader and the host's libraries that a dynamically linked program needs.
