@@ -135,7 +135,7 @@ func unpackedNode(t *testing.T, bundle string) string {
 func TestSlowRehearseASnapshot(t *testing.T) {
 	key, junit := rand.Text()[:16], filepath.Join(t.TempDir(), "drill.xml")
 	snapshot := encryptedSnapshot(t, key)
-	expectRehearsal(t, rehearseCommand(t, snapshot, "--encryption-config", keyFile(t, key)), exitOK, "^PASSED", "all 604 objects of 5 types", "A write succeeds", "conversion webhook of widgets")
+	expectRehearsal(t, rehearseCommand(t, snapshot, "--encryption-config", keyFile(t, key)), exitOK, "^PASSED", "lists 604 objects of 5 types", "A write succeeds", "conversion webhook of widgets")
 	expectRehearsal(t, rehearseCommand(t, snapshot, "--encryption-config", keyFile(t, rand.Text()[:16])), exitFindings, "^FAILED .* cannot decrypt")
 	expectRehearsal(t, rehearseCommand(t, snapshot, "-o", "json", "--report", "junit="+junit), exitIncomplete, `"result": "incomplete"`, `secrets \(1\) were not decrypted`, `"restoreSeconds"`, `"stored": 600, "listed": 600`)
 	var suite struct {
@@ -144,13 +144,16 @@ func TestSlowRehearseASnapshot(t *testing.T) {
 	if text, err := os.ReadFile(junit); cmp.Or(err, xml.Unmarshal(text, &suite)) != nil || suite.Errors != 1 {
 		t.Errorf("%v: %s", err, text)
 	}
-	expectRehearsal(t, rehearseCommand(t, snapshotFile(t, smallCluster+"put /registry/deployments/shop/a value=garbage")), exitFindings, "^FAILED .*deployments.* cannot be listed")
+	expectRehearsal(t, rehearseCommand(t, snapshotFile(t, smallCluster+`put /registry/deployments/shop/a value=garbage
+put /registry/podsecuritypolicy/a size=100 gvk=policy/v1beta1/PodSecurityPolicy`)), exitFindings, "^FAILED .*deployments.* cannot be listed", "API that no longer exists")
 	expectRehearsal(t, rehearseCommand(t, unpackedNode(t, previousBundle)+"/etcd/snapshot.db"), exitUsage, "no kube-apiserver 1.33; .* is 1.34", "images export")
 	expectRehearsal(t, rehearseCommand(t, unpackedNode(t, healthyBundle)+"/etcd/snapshot.db"), exitIncomplete, "^INCOMPLETE .* scrubbed", "Its last write is .* old")
 
 	changed := snapshotFile(t, smallCluster)
 	editFile(t, changed, "WidgetList", "WidgetLost")
-	expectRehearsal(t, rehearseCommand(t, changed), exitFindings, "etcdutl refuses .*sha256")
+	expectRehearsal(t, rehearseCommand(t, changed), exitFindings, "damaged: .*SHA-256")
+	writeTo(t, changed, append(readFile(t, changed), '\n'))
+	expectRehearsal(t, rehearseCommand(t, changed), exitFindings, "damaged")
 }
 
 func TestSlowRehearseAnEdit(t *testing.T) {
@@ -158,8 +161,9 @@ func TestSlowRehearseAnEdit(t *testing.T) {
 
 	root := unpackedNode(t, healthyBundle)
 	addFlags(t, root, "kube-controller-manager", "--concurrent-job-syncs=0")
+	editFile(t, root+"/etc/kubernetes/manifests/etcd.yaml", " path: /var/lib/etcd", " path: /var/lib/ectd")
 	editFile(t, root+"/etc/kubernetes/manifests/kube-scheduler.yaml", "imagePullPolicy: IfNotPresent", "imagePullPolicy: Sometimes")
-	expectRehearsal(t, rehearseCommand(t, root), exitFindings, "^FAILED", `concurrent-job-syncs.* See /etc/kubernetes/manifests/kube-controller-manager.yaml, line 13\.`, "refuses the pod of kube-scheduler")
+	expectRehearsal(t, rehearseCommand(t, root), exitFindings, "^FAILED", `concurrent-job-syncs.* See /etc/kubernetes/manifests/kube-controller-manager.yaml, line 13\.`, "refuses the pod of kube-scheduler", "its data in /var/lib/ectd")
 
 	root = unpackedNode(t, healthyBundle)
 	addFlags(t, root, "kube-scheduler", "--leader-elect-resource-name=other", "--leader-elect-retry-period=200ms")

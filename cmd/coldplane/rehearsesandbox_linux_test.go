@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"sort"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -16,7 +17,6 @@ import (
 	"github.com/prometheus/procfs"
 
 	"coldplane/bundle/archive"
-	"coldplane/cmd/coldplane/internal/rehearse/sandbox"
 	"coldplane/internal/tools/testenv"
 )
 
@@ -70,22 +70,26 @@ func TestSlowRehearsalTouchesNothing(t *testing.T) {
 	}
 }
 
-func sandboxedProcesses() (n int) {
+// rehearsing returns the processes of a rehearsal whose temporary directory is tmp: the sandboxes, and the programs in them.
+func rehearsing(tmp string) (found procfs.Procs) {
 	all, _ := procfs.AllProcs()
+	sort.Sort(all)
 	for _, p := range all {
-		if words, _ := p.CmdLine(); len(words) > 0 && strings.HasPrefix(words[0], sandbox.ProgramDir) && slices.Contains(words, "--name=rehearsal") {
-			n++
+		words, _ := p.CmdLine()
+		stat, _ := p.Stat()
+		if strings.Contains(strings.Join(words, " "), tmp+"/") || slices.ContainsFunc(found, func(parent procfs.Proc) bool { return parent.PID == stat.PPID }) {
+			found = append(found, p)
 		}
 	}
-	return n
+	return found
 }
 
 func TestSlowRehearsalLeavesNothing(t *testing.T) {
 	snapshot := snapshotFile(t, smallCluster)
-	await := func(processes int) {
-		for end := time.Now().Add(time.Minute); sandboxedProcesses() != processes; time.Sleep(20 * time.Millisecond) {
+	await := func(what string, done func() bool) {
+		for end := time.Now().Add(time.Minute); !done(); time.Sleep(20 * time.Millisecond) {
 			if time.Now().After(end) {
-				t.Fatalf("want %d processes", processes)
+				t.Fatal("no " + what)
 			}
 		}
 	}
@@ -95,12 +99,15 @@ func TestSlowRehearsalLeavesNothing(t *testing.T) {
 		if err := c.Start(); err != nil {
 			t.Fatal(err)
 		}
-		await(1)
+		var processes procfs.Procs
+		await("start of etcd and the API server", func() bool { processes = rehearsing(tmp); return len(processes) >= 5 })
 		during, _ := filepath.Glob(tmp + "/*/*")
 		if err := c.Process.Signal(signal); err != nil || c.Wait() == nil {
 			t.Errorf("%v did not end it (%v)", signal, err)
 		}
-		await(0)
+		await("end of all processes", func() bool {
+			return !slices.ContainsFunc(processes, func(p procfs.Proc) bool { words, _ := p.CmdLine(); return len(words) > 0 })
+		})
 		if after, _ := filepath.Glob(tmp + "/*/*"); during != nil || after != nil {
 			t.Errorf("%v: the host sees %q, and then %q", signal, during, after)
 		}

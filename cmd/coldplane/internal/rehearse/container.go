@@ -4,6 +4,7 @@ package rehearse
 
 import (
 	"cmp"
+	"fmt"
 	"net/netip"
 	"os"
 	"path"
@@ -12,6 +13,7 @@ import (
 	"syscall"
 
 	"coldplane/analyze/drift"
+	"coldplane/analyze/kubeadm"
 	"coldplane/analyze/staticpod"
 	"coldplane/cmd/coldplane/internal/rehearse/sandbox"
 	"coldplane/internal/text/lazyregexp"
@@ -61,7 +63,10 @@ func (c *container) run(data store) (err error) {
 	if err != nil {
 		return err
 	}
-	return c.awaitHealth()
+	if err = c.awaitHealth(); err == nil && c.step.Outcome != Failed {
+		c.step.Message = fmt.Sprintf("%s %s starts.", c.name, c.programs[c.name].Version)
+	}
+	return err
 }
 
 var (
@@ -152,10 +157,32 @@ func (c *container) takeData(data store) error {
 		return err
 	}
 	wal := c.value("wal-dir", dir+"/member/wal")
-	if at := c.pod.Resolve(c.pod.Main(), wal); c.data != nil && c.OfWholeDisk() && !c.HasDir(at.HostPath) && !c.HasDir(path.Dir(at.HostPath)+"/snap") {
-		c.step.doubt("etcd got the restored data, but the input shows none at %s.", cmp.Or(at.HostPath, wal))
+	for _, name := range []string{dir + "/member/snap", wal} {
+		if at := c.pod.Resolve(c.pod.Main(), name).HostPath; !c.holdsData(at) {
+			c.step.doubt("etcd may start empty on the node: the input does not show its data in %s.", cmp.Or(at, name))
+			break
+		}
 	}
 	return cmp.Or(c.root.mkdir(path.Dir(wal)), syscall.Rename(c.root.path(dir+"/member/wal"), c.root.path(wal)))
+}
+
+// holdsData reports whether a directory of the node is one of its member's: it is there, etcd has run with it, or it is kubeadm's default.
+func (c *container) holdsData(host string) bool {
+	before := c.before()
+	switch entries, _ := c.ReadDir(host); {
+	case host == "":
+		return false
+	case len(entries) > 0:
+		return true
+	case before == nil:
+		return path.Dir(host) == kubeadm.DefaultDataDir+"/member"
+	}
+	pod := c.pod.Rewritten(before)
+	dir, _ := pod.Setting("data-dir")
+	wal, _ := pod.Setting("wal-dir")
+	return pod.Main() >= 0 && slices.ContainsFunc([]string{dir.Value + "/member/snap", cmp.Or(wal.Value, dir.Value+"/member/wal")}, func(name string) bool {
+		return pod.Resolve(pod.Main(), name).HostPath == host
+	})
 }
 
 // connectToEtcd leaves the API server the members that exist here, and names what else it cannot reach.

@@ -11,13 +11,14 @@ import (
 	"strings"
 	"time"
 
+	"coldplane/analyze/etcdstore"
 	"coldplane/analyze/objects"
 	"coldplane/analyze/releases"
 	"coldplane/cmd/coldplane/internal/get/resources"
 )
 
 // count compares the number of objects of each type with what the API server lists at the snapshot's revision, before any write of its own.
-func (d *drill) count() error {
+func (d *drill) count(minor int) error {
 	step, types := d.step(d.backup.Path, "objects"), resources.New(d.objects).Types()
 	var total int64
 	var faults []string
@@ -53,7 +54,7 @@ func (d *drill) count() error {
 			return err
 		case err != nil && converts:
 			step.doubt("The %s (%d) cannot be listed without their conversion webhook.", t.Name(), stored.Live)
-		case statusOf(err) == http.StatusNotFound && d.retired(t):
+		case statusOf(err) == http.StatusNotFound && retired(stored, minor):
 			d.omit("The %s (%d), which are left over from an API that no longer exists.", t.Name(), stored.Live)
 		case statusOf(err) == http.StatusNotFound:
 			step.doubt("The %s (%d) are not served: they have no definition, or need a feature gate.", t.Name(), stored.Live)
@@ -68,14 +69,17 @@ func (d *drill) count() error {
 	if faults != nil {
 		d.fail(step, "%s", strings.Join(faults, " "))
 	} else {
-		step.pass("It lists all %d objects of %d types.", total, len(d.backup.Types))
+		step.pass("It lists %d objects of %d types, as many as are stored of those.", total, len(d.backup.Types))
 	}
 	return nil
 }
 
-func (d *drill) retired(t resources.Type) bool {
-	presence, _ := releases.Decodable(t.APIVersion, t.Kind, resources.New(d.objects).Release().Minor)
-	return presence == releases.Removed
+// retired reports a type that a minor version can decode in none of its stored forms.
+func retired(stored etcdstore.TypeStats, minor int) bool {
+	return len(stored.Formats) > 0 && !slices.ContainsFunc(stored.Formats, func(f etcdstore.FormatStats) bool {
+		presence, _ := releases.Decodable(f.APIVersion, f.Kind, minor)
+		return presence != releases.Removed
+	})
 }
 
 // list counts the objects of a type in the first version that is served. The server decodes each object, and sends only its metadata.

@@ -83,7 +83,7 @@ func (c *container) placeOf(f *report.Finding) bundle.Ref {
 
 // checkFiles adds what the ordinary rules find in the files, about all that the programs have not decided.
 func (n *node) checkFiles() {
-	selected, _ := rules.Select(rules.All(), []string{"STA1", "STA2", "DIR101", "ADM301"}) // they exist
+	selected, _ := rules.Select(rules.All(), []string{"STA1", "STA2", "PKI2", "DIR101", "ADM301", "ADM401"}) // they exist
 	found, _, err := n.facts.Suppose(slices.DeleteFunc(selected, func(r *analyze.Rule) bool { return r.Symptom }), logs.OnNode.Unobserved(), cri.OnNode.Unobserved(),
 		objects.Any.Unchanged(), objects.Cluster.Unchanged(), etcddb.OnNode.Unchanged())
 	if err != nil {
@@ -94,11 +94,11 @@ func (n *node) checkFiles() {
 			asked := f.Rule == "STA203" && s.Name == string(f.Component) && s.Outcome == Passed
 			return s.Subject == n.Name && (s.Outcome == Failed || asked)
 		})
-		if decided || f.Node != n.Name && f.Node != "" || f.Kind == report.Risk || !f.Severity.AtLeast(report.High) || f.Confidence == report.Possible {
+		if decided || f.Node != n.Name && f.Node != "" || !f.Severity.AtLeast(report.High) || f.Confidence == report.Possible {
 			continue
 		}
-		if f.Rule == "STA211" || f.Rule == "STA212" { // a controller or an API is off, which is no matter of starting
-			n.omit("Whether the cluster can do without what is switched off: %s", f.Message)
+		if switchedOff := f.Rule == "STA211" || f.Rule == "STA212"; switchedOff || f.Kind == report.Risk {
+			n.result.Warnings = addOnce(n.result.Warnings, fmt.Sprintf("%s: %s [%s]", n.Name, f.Message, f.Rule))
 		} else if step, at := n.step(n.Name, f.Rule), f.Evidence[0]; f.Rule == "STA203" && f.Confidence == report.Certain {
 			step.fail(bundle.Ref{Path: at.Path, Line: at.Line}, "From the files alone: %s", f.Message)
 		} else {

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"net/netip"
 	"path"
+	"slices"
 	"strings"
 	"time"
 
@@ -67,7 +68,7 @@ func (r *rehearsal) drill(db *etcddb.DB, nodes []*node) error {
 	if err := d.serve(server, adaptEncryption(keys), began); err != nil {
 		return err
 	}
-	if err := d.count(); err != nil {
+	if err := d.count(server.Release.Minor); err != nil {
 		return err
 	}
 	return d.write()
@@ -84,9 +85,9 @@ func (d *drill) inspect() (server programs.Program, err error) {
 		return server, errStopped
 	}
 	d.objects = objects.New(d.db)
-	switch damage := d.db.Verdict().Damage; {
-	case len(damage) > 0: // both readers may then miss the same objects
-		step.fail(bundle.Ref{}, "It is damaged: %s. Try coldplane rescue.", strings.TrimSuffix(damage[0].String(), "."))
+	switch v := d.db.Verdict(); {
+	case len(v.Damage) > 0, len(v.Problems()) > 0 && !d.db.Scrubbed(): // both readers may miss the same objects
+		step.fail(bundle.Ref{}, "It is damaged: %s. Run coldplane verify on it.", strings.TrimSuffix(slices.Concat(v.Damage, v.Problems())[0].String(), "."))
 		return server, errStopped
 	case d.objects.Count("namespaces") == 0:
 		step.fail(bundle.Ref{}, "It holds no Kubernetes cluster: there is no namespace.")
@@ -159,8 +160,8 @@ func (d *drill) serve(server programs.Program, keys encryption, began time.Time)
 	d.api = d.newClient("https://127.0.0.1:6443", d.pki.Administrator(certificate), 0)
 	switch err := d.await(d.server, d.Timeout, readsItsData(d.server, d.api.check("/readyz"))); {
 	case errors.Is(err, errFinal):
-		step.Error = unreadable.FindString(d.server.Log())
-		d.fail(step, "kube-apiserver cannot decrypt or decode stored objects. Check that the keys are those of the backup's time.")
+		step.Error = withoutObject(unreadable.FindString(d.server.Log()))
+		d.fail(step, "kube-apiserver cannot decrypt or decode stored objects. "+keysAdvice)
 	case errors.Is(err, errExited):
 		if step.Error = lastWords(d.server); strings.Contains(step.Error, "encryption provider") || strings.Contains(step.Error, "error while parsing file") {
 			d.fail(step, "kube-apiserver refuses the encryption configuration.")

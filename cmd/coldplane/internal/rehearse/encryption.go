@@ -81,3 +81,5 @@ func items(v any) (out []map[string]any) {
 	}
 	return out
 }
+
+const keysAdvice = "Its encryption configuration needs every key that they were written with, and identity for those that are not encrypted."

@@ -64,6 +64,13 @@ func lastWords(p *sandbox.Process) string {
 	return gist.Elide(strings.Join(strings.Fields(line), " "), 500)
 }
 
+// quotedObject finds where an error of decoding begins to quote the object, and where a log line goes on after its error.
+var quotedObject = lazyregexp.New(`(?s)(?: in '|'?\{\\*"|, error found in|" (?:logger|reflector)=).*`)
+
+func withoutObject(text string) string {
+	return gist.Elide(strings.ReplaceAll(quotedObject.ReplaceAllString(text, ""), `\"`, `"`), 400)
+}
+
 // explain says why the program does not work. That is a failure only if the rehearsal cannot have caused it. It returns errStopped.
 func (c *container) explain(err error) error {
 	if c.ctx.Err() != nil {
@@ -77,7 +84,7 @@ func (c *container) explain(err error) error {
 	case limitReached(c.process) != "":
 		c.step.doubt("%s", limitReached(c.process))
 	case errors.Is(err, errFinal) && c.name != staticpod.APIServer:
-		c.step.Error = gist.Elide(refusedLease.FindString(c.process.Log()), 400)
+		c.step.Error = withoutObject(refusedLease.FindString(c.process.Log()))
 		_, noSockets := host.Sockets.Get(c.facts)
 		unseenProxy := noSockets != nil && strings.Contains(c.step.Error, "connection refused") && !strings.Contains(c.step.Error, ":6443")
 		unsure := slices.ContainsFunc(c.started, func(other *container) bool { return other.altered || other.callsOut })
@@ -88,9 +95,10 @@ func (c *container) explain(err error) error {
 		}
 	case errors.Is(err, errFinal) && !c.altered && c.data != nil && !c.data.DB.Scrubbed():
 		flag, _ := c.pod.Flag("encryption-provider-config")
-		c.step.Error = unreadable.FindString(c.process.Log())
-		c.step.fail(cmp.Or(flag.Ref, c.at("command")), "%s cannot decrypt or decode the stored objects, so it does not become ready.", c.name)
+		c.step.Error = withoutObject(unreadable.FindString(c.process.Log()))
+		c.step.fail(cmp.Or(flag.Ref, c.at("command")), "%s cannot decrypt or decode the stored objects, so it does not become ready. %s", c.name, keysAdvice)
 	case !errors.Is(err, errExited):
+		c.step.Error = withoutObject(words)
 		c.step.doubt("%s does not become ready, perhaps only in the rehearsal: %v.", c.name, err)
 	case !unparsed.MatchString(words) && (c.altered || unknownAddress || isolation.MatchString(words) || c.providerLost() || c.anyStandIns && credentials.MatchString(words)):
 		c.step.doubt("%s exits, perhaps for lack of something that the rehearsal leaves out.", c.name)

@@ -191,7 +191,7 @@ func (c *container) conclude() error {
 			return err
 		}
 	default:
-		c.step.pass("%s %s starts.", c.name, c.programs[c.name].Version)
+		c.step.pass("%s", c.step.Message)
 		c.checkPod()
 	}
 	return c.ctx.Err()

@@ -63,7 +63,7 @@ func (c *container) checkPod() {
 	now, before := c.kubeletFields(&c.pod.Pod), c.kubeletFields(ran)
 	for _, field := range slices.Sorted(maps.Keys(now)) {
 		if unknown := ran == nil && field == "image"; now[field] != before[field] && !unknown {
-			c.step.doubt("Only a kubelet can try the %s of %s, and the input does not show that it has run so.", field, c.name)
+			c.step.doubt("%s has a setting that only a kubelet can try, and that is not known to have run: %s.", c.name, field)
 		}
 	}
 	if tag, _ := releases.Parse(c.pod.ImageTag()); tag.Compare(program.Release) != 0 {
@@ -122,7 +122,7 @@ func (c *container) kubeletFields(pod *corev1.Pod) map[string]string {
 		note("resources", requests.Cpu().MilliValue() > 1000 || requests.Memory().Value() > 1<<30 || 0 < cpu && cpu < 100, spec.Resources) // kubeadm demands 2 CPUs and 1,700 MB
 		if p := cmp.Or(spec.StartupProbe, spec.LivenessProbe); p != nil {
 			allowed := p.InitialDelaySeconds + cmp.Or(p.PeriodSeconds, 10)*(cmp.Or(p.FailureThreshold, 3)-1)
-			note("short time for the start", allowed < 20, allowed)
+			note("a probe that allows little time for the start", allowed < 20, allowed)
 		}
 	}
 	return fields

@@ -35,7 +35,8 @@ type Result struct {
 	Outcome    Outcome            `json:"result"`
 	Summary    string             `json:"summary"`
 	Steps      []*Step            `json:"steps"`
-	NotTried   []string           `json:"notTried"` // what was replaced or left out, beside the Doubts of the steps
+	Warnings   []string           `json:"warnings,omitempty"` // grave risks in the files, which do not keep a program from starting
+	NotTried   []string           `json:"notTried"`           // what was replaced or left out, beside the Doubts of the steps
 	Backups    []*Backup          `json:"backups,omitempty"`
 	Programs   []programs.Program `json:"programs"`
 	Audit      *report.Report     `json:"audit,omitempty"` // with a target
@@ -108,9 +109,14 @@ func addOnce(list []string, text string) []string {
 
 // conclude takes the outcome from the first of the worst steps.
 func (r *Result) conclude(passed string) {
-	r.Outcome, r.Summary = Passed, passed
+	if r.Outcome, r.Summary = Passed, passed; len(r.Warnings) > 0 {
+		r.Summary += " Read the warnings."
+	}
+	if slices.ContainsFunc(r.Steps, func(s *Step) bool { return s.Outcome != Passed }) {
+		r.Outcome, r.Summary = Incomplete, "A step did not finish."
+	}
 	for _, outcome := range []Outcome{Incomplete, Failed} {
-		if i := slices.IndexFunc(r.Steps, func(s *Step) bool { return s.Outcome == outcome }); i >= 0 {
+		if i := slices.IndexFunc(r.Steps, func(s *Step) bool { return s.Outcome == outcome && (outcome == Failed || s.Doubts != nil) }); i >= 0 {
 			r.Outcome, r.Summary = outcome, r.Steps[i].Subject+": "+strings.TrimSpace(strings.SplitAfter(r.Steps[i].reason(), ". ")[0])
 		}
 	}
@@ -150,6 +156,9 @@ func (r *Result) mask(e *analyze.Engine) {
 		for i := range s.Doubts {
 			texts = append(texts, &s.Doubts[i])
 		}
+	}
+	for i := range r.Warnings {
+		texts = append(texts, &r.Warnings[i])
 	}
 	carrier := &report.Report{}
 	for _, text := range texts {

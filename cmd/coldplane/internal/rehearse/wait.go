@@ -17,7 +17,6 @@ import (
 	"time"
 
 	"coldplane/cmd/coldplane/internal/rehearse/sandbox"
-	"coldplane/internal/text/gist"
 	"coldplane/internal/text/lazyregexp"
 )
 
@@ -78,7 +77,7 @@ type statusError struct {
 }
 
 func (e *statusError) Error() string {
-	return fmt.Sprintf("HTTP %d: %s", e.code, gist.Elide(e.Message, 400))
+	return fmt.Sprintf("HTTP %d: %s", e.code, withoutObject(e.Message))
 }
 
 func statusOf(err error) int {

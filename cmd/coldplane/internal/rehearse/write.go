@@ -34,12 +34,16 @@ func (r *Result) WriteText(w io.Writer, width int) error {
 			head = strings.Repeat(" ", len(head))
 		}
 	}
-	if len(r.NotTried) > 0 {
-		b.WriteString("\nNot tried\n")
+	list := func(title string, texts []string) {
+		if len(texts) > 0 {
+			b.WriteString("\n" + title + "\n")
+		}
+		for _, text := range texts {
+			line("  - ", text)
+		}
 	}
-	for _, text := range r.NotTried {
-		line("  - ", text)
-	}
+	list("Warnings, from the files alone", r.Warnings)
+	list("Not tried", r.NotTried)
 	_, err := io.WriteString(w, b.String())
 	return err
 }
@@ -80,7 +84,7 @@ func (r *Result) WriteJUnit(w io.Writer) error {
 		Errors   int        `xml:"errors,attr"`
 		Cases    []testCase `xml:"testcase"`
 		Out      string     `xml:"system-out"`
-	}{Name: "coldplane rehearse", Out: "Not tried:\n" + strings.Join(r.NotTried, "\n")}
+	}{Name: "coldplane rehearse", Out: strings.Join(slices.Concat(r.Warnings, []string{"Not tried:"}, r.NotTried), "\n")}
 	steps := slices.Clone(r.Steps)
 	if r.Audit != nil {
 		steps = append(steps, &Step{Subject: "cluster", Name: "upgrade audit", Outcome: r.Gate(), Message: r.Audit.Plan.Summary})

@@ -28,7 +28,7 @@
 "%s is not one of the values that it takes.": "%s은(는) 허용되는 값이 아닙니다."
 "It must be one of %s.": "%s 중 하나여야 합니다."
 "The kubelet cannot start with the value of %s in its configuration.": "설정의 %s 값 때문에 kubelet이 시작할 수 없습니다."
-"Correct %s.": "%s을(를) 고치세요."
+"Correct %s.": "%s을(를) 고치십시오."
 "%s cannot start with %s.": "%s은(는) %s 설정으로 시작할 수 없습니다."
 "HTTP/2 needs an ECDHE suite with AES_128_GCM_SHA256.": "HTTP/2에는 AES_128_GCM_SHA256을 쓰는 ECDHE 스위트가 필요합니다."
 "The kubelet refuses the pod of %s: %s.": "kubelet이 %s의 파드를 거부합니다: %s."
