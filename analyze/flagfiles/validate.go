@@ -62,7 +62,7 @@ func hides(f *bundle.File, n *yaml.Node) bool {
 	if n == nil {
 		return false
 	}
-	return strings.Contains(masked.ValueIn(f, n.Value), masked.Unknown) || len(n.Value) > 2 && n.Value != "*.*" && n.Value != "*/*" && placeholder.MatchString(n.Value) ||
+	return masked.Possibly(f, n.Value) || len(n.Value) > 2 && n.Value != "*.*" && n.Value != "*/*" && placeholder.MatchString(n.Value) ||
 		slices.ContainsFunc(n.Content, func(child *yaml.Node) bool { return hides(f, child) })
 }
 
@@ -86,7 +86,7 @@ func (c *Content) FaultIn(minor int) (f *Fault, certain bool) {
 // describe completes "the file …".
 func (v *validation) describe(p configcheck.Problem) (says msg.Text) {
 	name := p.Field
-	if value := v.doc.String(configcheck.Pointer(name)); value != "" && len(value) < 60 && masked.Value(value) == value && shownField.MatchString("."+name) {
+	if value := v.doc.String(configcheck.Pointer(name)); value != "" && len(value) < 60 && !redact.Masked([]byte(value)) && shownField.MatchString("."+name) {
 		name += " " + strconv.Quote(value)
 	}
 	switch {

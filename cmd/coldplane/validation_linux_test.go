@@ -55,3 +55,18 @@ func mountInto(t *testing.T, root, component, dir string) {
 	editFile(t, manifest, "    volumeMounts:\n", "    volumeMounts:\n    - {name: extra, mountPath: "+dir+"}\n")
 	editFile(t, manifest, "  volumes:\n", "  volumes:\n  - {name: extra, hostPath: {path: "+dir+", type: DirectoryOrCreate}}\n")
 }
+
+// A digest sees the files masked, and no result of the collector.
+func TestMaskingMakesNoFileInvalid(t *testing.T) {
+	root := patchedNode(t, "etc/kubernetes/extra/admission.yaml", "apiVersion: apiserver.config.k8s.io/v1\nkind: AdmissionConfiguration\nplugins: [{name: PodSecurity, path: pods.yaml}]\n")
+	writeTo(t, root+"/etc/kubernetes/extra/pods.yaml", []byte("apiVersion: pod-security.admission.config.k8s.io/v1\nkind: PodSecurityConfiguration\ndefaults: {enforce: baseline, enforce-version: v1.30}\n"))
+	addFlags(t, root, "kube-apiserver", "--admission-control-config-file=/etc/kubernetes/extra/admission.yaml")
+	mountInto(t, root, "kube-apiserver", "/etc/kubernetes/extra")
+	if code, out, errs := command(t, "analyze", root, "--rules", "STA203", "-o", "digest"); code != exitOK {
+		t.Errorf("%s%s", out, errs)
+	}
+	editFile(t, root+"/etc/kubernetes/extra/pods.yaml", "v1.30", "newest")
+	if _, out, _ := command(t, "analyze", root, "--rules", "STA203", "-o", "json"); !strings.Contains(out, "pods.yaml is invalid") {
+		t.Error(out)
+	}
+}

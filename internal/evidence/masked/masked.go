@@ -44,6 +44,11 @@ func Value(s string) string {
 	return Unknown
 }
 
+// Possibly reports whether a value of a file may have been masked. Unlike ValueIn, it also suspects 111 and x1.11, so it is for those who would refuse a value.
+func Possibly(f *bundle.File, s string) bool {
+	return strings.Contains(ValueIn(f, s), Unknown) || In(f) && redact.Masked([]byte(s))
+}
+
 // overwritten leaves out what has digits only: 1 and 1.1.1.1 are ordinary values.
 func overwritten(s string) bool { return strings.Contains(s, "xx") && redact.Masked([]byte(s)) }
 

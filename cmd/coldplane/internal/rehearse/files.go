@@ -10,6 +10,7 @@ import (
 	"os"
 	"path"
 	"slices"
+	"strconv"
 	"strings"
 
 	"coldplane/analyze/flagfiles"
@@ -119,7 +120,7 @@ func (c *container) adapt(f *bundle.File, text []byte, name, flag string) ([]byt
 		return e.text, nil
 	default:
 		return text, eachText(doc, "", func(key, value string) error {
-			if masked.ValueIn(f, value) != value {
+			if masked.Possibly(f, value) {
 				return unusable
 			} else if fileField.MatchString(key) && value != "" && doc["kind"] != "AuthenticationConfiguration" { // whose paths are those of URLs
 				return c.provide(beside(name, value), "")
@@ -139,11 +140,13 @@ func beside(file, name string) string {
 	return path.Join(path.Dir(file), name)
 }
 
-// eachText calls a function for the strings of a document, up to its first error.
+// eachText calls a function for the strings and numbers of a document, up to its first error.
 func eachText(v any, key string, f func(key, value string) error) (err error) {
 	switch v := v.(type) {
 	case string:
 		return f(key, v)
+	case float64:
+		return f(key, strconv.FormatFloat(v, 'f', -1, 64))
 	case []any:
 		for i := 0; i < len(v) && err == nil; i++ {
 			err = eachText(v[i], key, f)
