@@ -166,7 +166,7 @@ func TestSlowRehearseAnEdit(t *testing.T) {
 	expectRehearsal(t, rehearseCommand(t, root), exitFindings, "^FAILED", `concurrent-job-syncs.* See /etc/kubernetes/manifests/kube-controller-manager.yaml, line 13\.`, "refuses the pod of kube-scheduler", "its data in /var/lib/ectd")
 
 	root = unpackedNode(t, healthyBundle)
-	addFlags(t, root, "kube-scheduler", "--leader-elect-resource-name=other", "--leader-elect-retry-period=200ms")
+	addFlags(t, root, "kube-scheduler", "--leader-elect-resource-namespace=default", "--leader-elect-retry-period=200ms")
 	editFile(t, root+"/etc/kubernetes/manifests/etcd.yaml", "    image:", "    securityContext: {runAsNonRoot: true, readOnlyRootFilesystem: true}\n    image:")
 	expectRehearsal(t, rehearseCommand(t, root), exitFindings, "kube-scheduler .* does not get its lease", "forbidden", "runAsNonRoot and would run as root")
 

@@ -12,6 +12,7 @@ import (
 
 	"coldplane/bundle/archive"
 	"coldplane/bundle/decode/yamldoc"
+	"coldplane/internal/evidence/masked"
 	"coldplane/internal/text/lazyregexp"
 )
 
@@ -34,6 +35,8 @@ const (
 type Problem struct {
 	archive.Problem
 	Detail string // the validator's words, which may quote the file
+
+	takenOut bool // somebody has put a placeholder for its value
 }
 
 // Check validates the first document of a file. ok is false if that is of no kind that has a validator.
@@ -58,16 +61,21 @@ func Check(b []byte) (problems []Problem, ok bool) {
 	problems = append(k.check(b), tooNew(doc)...)
 	problems = problems[:min(len(problems), maxProblems)]
 	for i, p := range problems {
+		problems[i].takenOut = masked.TakenOut(doc.String(Pointer(p.Field)))
 		problems[i].Line = max(1, doc.Line(Pointer(p.Field)))
 	}
 	return problems, true
 }
 
 // Record is what a bundle keeps of some problems. It names a field only as far as the masked file shows its keys.
-func Record(problems []Problem, masked []byte) *archive.Validation {
+// It is nil for a file that was masked before.
+func Record(problems []Problem, stored []byte) *archive.Validation {
+	if slices.ContainsFunc(problems, func(p Problem) bool { return p.takenOut }) {
+		return nil
+	}
 	v := &archive.Validation{Minor: Linked}
 	for _, p := range problems {
-		if p.Type == UnknownField && slices.ContainsFunc(strings.Split(index.ReplaceAllString(p.Field, ""), "."), func(key string) bool { return !bytes.Contains(masked, []byte(key)) }) {
+		if p.Type == UnknownField && slices.ContainsFunc(strings.Split(index.ReplaceAllString(p.Field, ""), "."), func(key string) bool { return !bytes.Contains(stored, []byte(key)) }) {
 			p.Field = ""
 		}
 		v.Problems = append(v.Problems, p.Problem)
@@ -88,7 +96,7 @@ var (
 )
 
 func problem(field, typ, detail string) Problem {
-	return Problem{archive.Problem{Field: field, Type: typ}, detail}
+	return Problem{Problem: archive.Problem{Field: field, Type: typ}, Detail: detail}
 }
 
 func (k kind) check(b []byte) (problems []Problem) {

@@ -61,6 +61,13 @@ func TestARecordNamesNoMaskedKey(t *testing.T) {
 	}
 }
 
+func TestAMaskedFileGetsNoRecord(t *testing.T) {
+	problems, _ := Check([]byte(server + "EncryptionConfiguration\nresources: [{resources: [secrets], providers: [{aescbc: {keys: [{name: a, secret: REDACTED}]}}]}]"))
+	if got := Record(problems, nil); got != nil {
+		t.Errorf("%+v", got)
+	}
+}
+
 func TestLinkedIsTheModulesVersion(t *testing.T) {
 	if text, err := os.ReadFile("../../../go.mod"); err != nil || !strings.Contains(string(text), fmt.Sprintf("k8s.io/apiserver v0.%d.", Linked)) {
 		t.Errorf("compare the new release's validators with the old, and update kinds and Linked (%v)", err)

@@ -49,6 +49,11 @@ func Possibly(f *bundle.File, s string) bool {
 	return strings.Contains(ValueIn(f, s), Unknown) || In(f) && redact.Masked([]byte(s))
 }
 
+// TakenOut reports a value that the collector or a sender has replaced, whatever file it is in.
+func TakenOut(s string) bool {
+	return overwritten(s) || strings.Contains(s, "REDACTED") || len(s) > 2 && hasPlaceholder(s)
+}
+
 // overwritten leaves out what has digits only: 1 and 1.1.1.1 are ordinary values.
 func overwritten(s string) bool { return strings.Contains(s, "xx") && redact.Masked([]byte(s)) }
 
