@@ -166,9 +166,9 @@ func TestSlowRehearseAnEdit(t *testing.T) {
 	expectRehearsal(t, rehearseCommand(t, root), exitFindings, "^FAILED", `concurrent-job-syncs.* See /etc/kubernetes/manifests/kube-controller-manager.yaml, line 13\.`, "refuses the pod of kube-scheduler", "its data in /var/lib/ectd")
 
 	root = unpackedNode(t, healthyBundle)
-	addFlags(t, root, "kube-scheduler", "--leader-elect-resource-namespace=default", "--leader-elect-retry-period=200ms")
+	addFlags(t, root, "kube-scheduler", "--leader-elect-resource-namespace=nowhere", "--leader-elect-retry-period=200ms")
 	editFile(t, root+"/etc/kubernetes/manifests/etcd.yaml", "    image:", "    securityContext: {runAsNonRoot: true, readOnlyRootFilesystem: true}\n    image:")
-	expectRehearsal(t, rehearseCommand(t, root), exitFindings, "kube-scheduler .* does not get its lease", "forbidden", "runAsNonRoot and would run as root")
+	expectRehearsal(t, rehearseCommand(t, root), exitFindings, "kube-scheduler .* does not get its lease", `"nowhere" not found`, "runAsNonRoot and would run as root")
 
 	// The throwaway keys keep a mismatch.
 	expectRehearsal(t, rehearseCommand(t, "../../testdata/corpus/apiserver-key-mismatch"), exitFindings, "private key does not match")

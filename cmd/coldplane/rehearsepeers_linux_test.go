@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// drillByHand restores $1, and counts the objects of each type that it has. Like the drill, it works in memory and without a watch cache.
+// drillByHand restores $1, and counts its objects but the events. Like the drill, it works in memory and without a watch cache.
 const drillByHand = `set -eo pipefail
 PATH=$3:$4:$PATH HOME=$2
 ip link set lo up && mount -t tmpfs tmpfs "$2" && cd "$2"
@@ -19,7 +19,7 @@ kube-apiserver --etcd-servers http://127.0.0.1:2379 --cert-dir certs --token-aut
   --service-cluster-ip-range 10.96.0.0/16 --service-account-issuer https://lab.test --service-account-key-file sa.key --service-account-signing-key-file sa.key &
 until curl -fsk --noproxy '*' -H 'Authorization: Bearer token' https://127.0.0.1:6443/readyz; do kill -0 $!; sleep 0.1; done
 k() { kubectl --server https://127.0.0.1:6443 --insecure-skip-tls-verify --token token "$@"; }
-k get namespaces,secrets,configmaps,pods,events,leases -A --no-headers | wc -l
+k get namespaces,secrets,configmaps,pods,leases -A --chunk-size=0 --no-headers | wc -l
 k create namespace drill`
 
 // TestPeersDrill prints the time of a restore drill beside the same steps by hand, if COLDPLANE_PEERS has "valid".
