@@ -204,6 +204,7 @@ SURVEY ?= 1.22.4 1.23.6 1.24.3 1.25.3 1.29.4 1.30.3 1.31.4 1.32.3 1.33.4 1.34.3 
 survey: bin/lab
 	bin/lab survey $(SURVEY)
 	bin/lab survey --values $(filter 1.34.% 3.%,$(SURVEY))
+	bin/lab survey --examples $(filter 1.34.%,$(SURVEY))
 
 # Run a kube-apiserver on kine, and check get, etcd top, the scrub and the rules on its files (needs sqlite3, jq and zstd).
 .PHONY: kine

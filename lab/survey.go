@@ -13,7 +13,7 @@ import (
 )
 
 func surveyCommand() *cobra.Command {
-	var values bool
+	var values, examples bool
 	cmd := &cobra.Command{
 		Use:   "survey VERSION...",
 		Short: "Record the flags, feature gates and APIs of real releases of Kubernetes and etcd",
@@ -44,6 +44,13 @@ func surveyCommand() *cobra.Command {
 			}
 			for _, version := range versions {
 				log.Printf("asking %s", version)
+				if examples {
+					set, err := programs.Install(ctx, version)
+					if err != nil {
+						return err
+					}
+					return survey.TryExamples(ctx, set, newest.Etcd)
+				}
 				if values {
 					if err := surveyValues(ctx, version); err != nil {
 						return fmt.Errorf("%s: %w", version, err)
@@ -62,6 +69,7 @@ func surveyCommand() *cobra.Command {
 		},
 	}
 	cmd.Flags().BoolVar(&values, "values", false, "record the types, limits and words of the flags instead")
+	cmd.Flags().BoolVar(&examples, "examples", false, "try testdata/examples.txt on one version instead")
 	return cmd
 }
 

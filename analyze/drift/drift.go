@@ -21,6 +21,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/evidence/masked"
 	"coldplane/internal/model/patchdir"
+	"coldplane/internal/model/podcheck"
 )
 
 // Annotations by which kubeadm finds its endpoints.
@@ -129,7 +130,7 @@ var OnNode = &analyze.Fact[*Node]{
 					d.comparePatched(plain)
 					d.findConfigured()
 					if len(d.Patched) == 0 {
-						d.Refused = PodRefusal(plain)
+						d.Refused = podcheck.Refusal(plain)
 					}
 				}
 			}

@@ -22,6 +22,7 @@ import (
 	"coldplane/internal/evidence/distro"
 	"coldplane/internal/evidence/masked"
 	"coldplane/internal/model/patchdir"
+	"coldplane/internal/model/podcheck"
 )
 
 // PatchDir returns the first of the usual directories that has a patch on a node, without links, or "".
@@ -148,7 +149,7 @@ func patchedPod(pod *corev1.Pod, files []*bundle.File) (*corev1.Pod, error) {
 	if i < 0 || len(all[i].Command) == 0 {
 		return nil, &PatchError{files[len(files)-1], errors.New("it removes the container or the command of " + pod.Name)}
 	}
-	if err := PodRefusal(out); err != nil {
+	if err := podcheck.Refusal(out); err != nil {
 		return nil, &PatchError{files[len(files)-1], fmt.Errorf("the kubelet refuses the patched pod, because %w", err)}
 	}
 	all[0], all[i] = all[i], all[0]

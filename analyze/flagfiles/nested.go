@@ -41,6 +41,10 @@ func (c *Content) followFiles(program *config.Component, dir string) {
 			}
 		}
 	}
+	// With --config the scheduler ignores --kubeconfig, and a static pod has no service account.
+	if _, master := program.Flag("master"); !master && program.Pod != nil && doc.String("/kind") == "KubeSchedulerConfiguration" && doc.At("/clientConnection/kubeconfig") == nil && c.Fault == nil {
+		c.unusable = fault(1, msg.Sprintf("lacks %s", "clientConnection.kubeconfig"))
+	}
 	follow("/clientConnection/kubeconfig", "")
 	for i := 0; doc.At(fmt.Sprint("/authorizers/", i)) != nil; i++ {
 		follow(fmt.Sprint("/authorizers/", i, "/webhook/connectionInfo/kubeConfigFile"), "")

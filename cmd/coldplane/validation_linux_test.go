@@ -70,3 +70,17 @@ func TestMaskingMakesNoFileInvalid(t *testing.T) {
 		t.Error(out)
 	}
 }
+
+func TestValidPodThatCannotStart(t *testing.T) {
+	for field, want := range map[string]string{
+		"securityContext: {runAsNonRoot: true}":    "would run as root",
+		"env: [{name: GOMEMLIMIT, value: 512Mi}]":  "GOMEMLIMIT takes",
+		"env: [{name: GOMEMLIMIT, value: 512MiB}]": "",
+	} {
+		root := patchedNode(t, "etc/hostname", "cp1\n")
+		editFile(t, root+"/etc/kubernetes/manifests/kube-scheduler.yaml", "    volumeMounts:\n", "    "+field+"\n    volumeMounts:\n")
+		if _, out, _ := command(t, "analyze", root, "--rules", "STA203", "-o", "json"); !strings.Contains(out, want) || strings.Contains(out, "cannot start") != (want != "") {
+			t.Errorf("%s: %s", field, out)
+		}
+	}
+}

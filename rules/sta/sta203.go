@@ -65,7 +65,7 @@ func unknownFlags(p *analyze.Pass) error {
 			}
 			if c.Pod != nil {
 				mistyped(p, c.Pod, name)
-				refusedPod(p, c)
+				refusedPod(p, c, versions)
 			}
 		}
 	}

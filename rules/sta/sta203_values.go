@@ -6,16 +6,17 @@ import (
 
 	"coldplane/analyze"
 	"coldplane/analyze/cri"
-	"coldplane/analyze/drift"
 	"coldplane/analyze/logs"
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
+	"coldplane/bundle"
 	"coldplane/internal/evidence/masked"
 	"coldplane/internal/model/config"
 	"coldplane/internal/model/defect"
 	"coldplane/internal/model/flagvalue"
 	"coldplane/internal/model/health"
+	"coldplane/internal/model/podcheck"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -56,12 +57,20 @@ func isBroken(p *analyze.Pass, c report.ComponentName) bool {
 	return h.Of(c).Broken()
 }
 
-// refusedPod reports a manifest that the kubelet can decode and does not accept, unless a container has shown what became of it.
-func refusedPod(p *analyze.Pass, c *config.Component) {
-	if err := drift.PodRefusal(&c.Pod.Pod); err != nil && !isBroken(p, c.Name) && c.Pod.MirrorStatus() == nil {
-		at := c.Pod.Ref("/spec")
+// refusedPod reports a manifest that the kubelet can decode and cannot run, unless a container has shown what became of it.
+func refusedPod(p *analyze.Pass, c *config.Component, versions *running.Node) {
+	if isBroken(p, c.Name) || c.Pod.MirrorStatus() != nil || len(c.Pod.Spec.Containers) == 0 {
+		return
+	}
+	refuse := func(text msg.Text, at bundle.Ref, excerpt string) {
 		p.Report(analyze.Finding{Subject: "pod of " + string(c.Name), Component: c.Name, Severity: report.High, Confidence: report.Probable, Reason: reason.InvalidConfigFile,
-			Text: msg.Sprintf("The kubelet refuses the pod of %s: %s.", c.Name, err), Evidence: []analyze.Evidence{analyze.See(at, err.Error())},
-			Defect: defect.Misconfigured{At: at, Edit: msg.Sprintf("Correct %s.", c.Pod.File().Name())}})
+			Text: text, Evidence: []analyze.Evidence{analyze.See(at, excerpt)}, Defect: defect.Misconfigured{At: at, Edit: msg.Sprintf("Correct %s.", c.Pod.File().Name())}})
+	}
+	view, unseen := cri.OnNode.Try(p, p.Node())
+	v, tried := versionOf(versions, string(c.Name)), unseen == nil && view.Newest(string(c.Name)) != nil
+	if err := podcheck.Refusal(&c.Pod.Pod); err != nil {
+		refuse(msg.Sprintf("The kubelet refuses the pod of %s: %s.", c.Name, err), c.Pod.Ref("/spec"), err.Error())
+	} else if why, at := podcheck.Obstacle(p.Node(), c.Pod, v != nil && !v.Vendor); why != "" && !tried {
+		refuse(msg.Sentences(msg.Sprintf("%s cannot start.", c.Name), why), at, why.String())
 	}
 }

@@ -54,6 +54,8 @@ func validate(object runtime.Object) []Problem {
 		return problemsOf(validateAuthorization(c))
 	case *apiserver.AdmissionConfiguration:
 		return validateAdmission(c)
+	case *schedulerv1.KubeSchedulerConfiguration:
+		return validateScheduler(c)
 	case *podsecurityapi.PodSecurityConfiguration:
 		return problemsOf(podsecurityvalidation.ValidatePodSecurityConfiguration(c))
 	}

@@ -21,6 +21,7 @@ type Refusal struct {
 // flags are those of one component. The last of a name counts.
 type flags struct {
 	component string
+	minor     int
 	byName    map[string]running.Token
 }
 
@@ -45,7 +46,7 @@ func unknown(value string) bool { return strings.Contains(value, "$") }
 
 // Refusals judges a component's flags among some tokens. whole says that it has no others, so that their relations count too.
 func Refusals(component string, minor int, tokens []running.Token, whole bool) (out []Refusal) {
-	all := flags{component, map[string]running.Token{}}
+	all := flags{component, minor, map[string]running.Token{}}
 	for _, t := range tokens {
 		if t.Component == component && t.Kind == running.FlagToken {
 			all.byName[t.Name] = t
@@ -64,10 +65,11 @@ func Refusals(component string, minor int, tokens []running.Token, whole bool) (
 	if out != nil || !whole || all.has("config") || all.has("config-file") {
 		return out
 	}
-	for _, r := range relations {
+	for _, r := range append(all.graduated(), relations...) {
 		given := slices.IndexFunc(r.flags, all.has)
 		if given >= 0 && !slices.ContainsFunc(r.flags, func(name string) bool { return unknown(all.value(name)) }) && r.broken(all) {
 			out = append(out, Refusal{all.byName[r.flags[given]], r.why, true})
+			break // the others may follow from it
 		}
 	}
 	return out

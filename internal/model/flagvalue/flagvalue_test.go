@@ -30,15 +30,7 @@ func TestRefusals(t *testing.T) {
 		"kube-scheduler --leader-elect=false --leader-elect-renew-deadline=20s": "",
 		"kube-scheduler --leader-elect-retry-period=9s":                         "1.2 retry periods",
 	} {
-		var tokens []running.Token
-		words, got := strings.Fields(command), ""
-		for _, word := range words[1:] {
-			name, value, has := strings.Cut(word[2:], "=")
-			tokens = append(tokens, running.FlagTokens(words[0], staticpod.Flag{Name: name, Value: value, Bare: !has})...)
-		}
-		for _, r := range Refusals(words[0], 34, tokens, true) {
-			got += r.Why.String()
-		}
+		got := refusalOf(command)
 		if !strings.Contains(got, want) || want == "" && got != "" {
 			t.Errorf("%s: %q, want %q", command, got, want)
 		}
@@ -54,4 +46,20 @@ func TestEveryDefaultIsAccepted(t *testing.T) {
 			}
 		}
 	}
+}
+
+func refusalOf(command string) (why string) {
+	var tokens []running.Token
+	words, minor := strings.Fields(command), 34
+	if words[0] == staticpod.Etcd {
+		minor = 6
+	}
+	for _, word := range words[1:] {
+		name, value, has := strings.Cut(word[2:], "=")
+		tokens = append(tokens, running.FlagTokens(words[0], staticpod.Flag{Name: name, Value: value, Bare: !has})...)
+	}
+	for _, r := range Refusals(words[0], minor, tokens, true) {
+		why += r.Name + ": " + r.Why.String()
+	}
+	return why
 }

@@ -1,6 +1,7 @@
 package flagvalue
 
 import (
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -14,6 +15,7 @@ import (
 var relative = lazyregexp.New(`^(?:election-timeout min|heartbeat-interval max|secure-port min|coordinated-leadership-)`)
 
 // A relation is a demand on several flags, which a survey of single flags cannot find. The first of them that is set is blamed.
+// Each has a line in testdata/examples.txt that a real program has refused.
 type relation struct {
 	flags  []string
 	why    msg.Text
@@ -26,7 +28,7 @@ const (
 	retry = "leader-elect-retry-period"
 )
 
-var relations = []relation{
+var relations = slices.Concat(forms, networks, []relation{
 	{[]string{renew, lease}, msg.Text("The lease must last longer than the deadline for its renewal."), func(f flags) bool {
 		return f.value("leader-elect") == "true" && f.duration(lease, "") <= f.duration(renew, "")
 	}},
@@ -48,12 +50,56 @@ var relations = []relation{
 			!strings.Contains(suites, "ECDHE_RSA_WITH_AES_128_GCM_SHA256") && !strings.Contains(suites, "ECDHE_ECDSA_WITH_AES_128_GCM_SHA256")
 	}},
 	needs("oidc-issuer-url", "", "oidc-client-id"),
-	needs("oidc-client-id", "", "oidc-issuer-url"),
+	{[]string{"oidc-client-id", "oidc-username-claim", "oidc-groups-claim", "oidc-ca-file"}, msg.Sprintf("It also needs --%s.", "oidc-issuer-url"), func(f flags) bool {
+		return !f.has("oidc-issuer-url") && (f.has("oidc-client-id") || f.minor >= 29)
+	}},
 	needs("authorization-mode", "Webhook", "authorization-webhook-config-file"),
 	needs("authorization-mode", "ABAC", "authorization-policy-file"),
 	needs("enable-admission-plugins", "EventRateLimit", "admission-control-config-file"),
 	needs("enable-admission-plugins", "ImagePolicyWebhook", "admission-control-config-file"),
 	needs("encryption-provider-config-automatic-reload", "true", "encryption-provider-config"),
+	needsItem("authorization-webhook-config-file", "authorization-mode", "Webhook"),
+	needsItem("authorization-policy-file", "authorization-mode", "ABAC"),
+	needsItem("vmodule", "logging-format", "text"),
+	excludes("enable-admission-plugins", "admission-control"),
+	excludes("cluster-signing-cert-file", "cluster-signing-kubelet-serving-cert-file", "cluster-signing-kubelet-client-cert-file",
+		"cluster-signing-kube-apiserver-client-cert-file", "cluster-signing-legacy-unknown-cert-file"),
+	{[]string{"tls-cert-file", "tls-private-key-file"}, msg.Text("A certificate and its key must be given together."), func(f flags) bool {
+		return f.component != staticpod.APIServer && f.has("tls-cert-file") != f.has("tls-private-key-file") // kubeadm gives the API server both
+	}},
+	{[]string{"authorization-mode"}, msg.Text("It names a mode twice."), func(f flags) bool {
+		modes := f.list("authorization-mode")
+		return len(slices.Compact(slices.Sorted(slices.Values(modes)))) < len(modes)
+	}},
+	{[]string{"tls-max-version", "tls-min-version"}, msg.Text("The highest version of TLS is below the lowest."), func(f flags) bool {
+		return f.has("tls-max-version") && f.value("tls-max-version") < f.value("tls-min-version")
+	}},
+	{[]string{"enable-log-rotation", "log-outputs"}, msg.Text("Rotation needs exactly one file in --log-outputs."), func(f flags) bool {
+		files := slices.DeleteFunc(f.list("log-outputs"), func(o string) bool { return o == "default" || o == "stderr" || o == "stdout" })
+		return f.value("enable-log-rotation") == "true" && len(files) != 1
+	}},
+})
+
+// needsItem is the relation of a flag to an item that another flag must have, if that is set.
+func needsItem(flag, other, item string) relation {
+	return relation{[]string{flag, other}, msg.Sprintf("It also needs --%s.", other+"="+item), func(f flags) bool {
+		return f.has(flag) && f.has(other) && !slices.Contains(f.list(other), item)
+	}}
+}
+
+// excludes is the relation of a flag to others that are refused beside it.
+func excludes(flag string, others ...string) relation {
+	return relation{others, msg.Sprintf("It cannot be combined with --%s.", flag), func(f flags) bool { return f.has(flag) }}
+}
+
+// graduated returns the relations of etcd's experimental flags to their successors.
+func (f flags) graduated() (out []relation) {
+	for _, name := range slices.Sorted(maps.Keys(f.byName)) {
+		if successor, ok := strings.CutPrefix(name, "experimental-"); ok && f.component == staticpod.Etcd && f.minor == 6 {
+			out = append(out, excludes(successor, name))
+		}
+	}
+	return out
 }
 
 // needs is the relation of a flag, or of one of its items, to another flag without which it is refused.

@@ -1,5 +1,4 @@
 set -o pipefail
-ip link set lo up
 token=$(openssl rand -hex 16)
 
 api() { curl -fsSk -H "Authorization: Bearer $token" "https://127.0.0.1:6443$1" "${@:2}"; }

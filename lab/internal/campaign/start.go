@@ -9,6 +9,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"coldplane/lab/internal/bare"
 )
 
 // An Outcome is what a program did with a mistake.
@@ -35,9 +37,8 @@ const (
 	afterListening = 200 * time.Millisecond
 )
 
-// container is the script that stands in for a container. It shows the trial's files to this program
-// alone, and limits its memory, which a huge value would otherwise take from the host.
-const container = `mount --bind ` + trialDir + `/etc/kubernetes /etc/kubernetes && cd ` + trialDir + ` && exec prlimit --data=1500000000 "$@"`
+// trialFiles shows the files of the trial to a program.
+const trialFiles = "mount --bind " + trialDir + "/etc/kubernetes /etc/kubernetes; cd " + trialDir
 
 var exhausted = regexp.MustCompile(`fatal error: .*(?:out of memory|cannot allocate memory)|pthread_create failed`)
 
@@ -47,7 +48,7 @@ func (b *bench) start(ctx context.Context, c component, command []string, follow
 	defer kill()
 	out := &podLog{}
 	stdout, stderr := out.stream("stdout"), out.stream("stderr")
-	cmd := b.node.Command(running, append([]string{"unshare", "--mount", "sh", "-c", container, "sh"}, command...)...)
+	cmd := b.node.Command(running, bare.Confined(trialFiles, command...)...)
 	cmd.Stdout, cmd.Stderr = stdout, stderr
 	if err := cmd.Start(); err != nil {
 		return "", nil, err

@@ -12,10 +12,10 @@ import (
 	"strings"
 	"syscall"
 
-	"coldplane/analyze/drift"
 	"coldplane/analyze/kubeadm"
 	"coldplane/analyze/staticpod"
 	"coldplane/cmd/coldplane/internal/rehearse/sandbox"
+	"coldplane/internal/model/podcheck"
 	"coldplane/internal/text/lazyregexp"
 )
 
@@ -78,7 +78,7 @@ var (
 // readCommand takes the arguments and the environment from the manifest. The program never comes from there.
 func (c *container) readCommand() error {
 	spec := c.pod.Spec.Containers[c.pod.Main()]
-	if err := drift.PodRefusal(&c.pod.Pod); err != nil { // the API server, which knows more, may never run
+	if err := podcheck.Refusal(&c.pod.Pod); err != nil { // the API server, which knows more, may never run
 		c.step.fail(c.pod.Ref("/spec"), "The kubelet refuses the pod of %s: %v.", c.name, err)
 		return errStopped
 	}

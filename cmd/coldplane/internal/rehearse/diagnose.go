@@ -84,10 +84,15 @@ func (c *container) placeOf(f *report.Finding) bundle.Ref {
 // checkFiles adds what the ordinary rules find in the files, about all that the programs have not decided.
 func (n *node) checkFiles() {
 	selected, _ := rules.Select(rules.All(), []string{"STA1", "STA2", "PKI2", "DIR101", "ADM301", "ADM401"}) // they exist
-	found, _, err := n.facts.Suppose(slices.DeleteFunc(selected, func(r *analyze.Rule) bool { return r.Symptom }), logs.OnNode.Unobserved(), cri.OnNode.Unobserved(),
+	found, results, err := n.facts.Suppose(slices.DeleteFunc(selected, func(r *analyze.Rule) bool { return r.Symptom }), logs.OnNode.Unobserved(), cri.OnNode.Unobserved(),
 		objects.Any.Unchanged(), objects.Cluster.Unchanged(), etcddb.OnNode.Unchanged())
 	if err != nil {
 		return // the command was interrupted
+	}
+	for _, r := range results {
+		if r.Outcome == report.Errored {
+			n.step(n.Name, r.Rule).doubt("This check of the files failed to run: %s", r.Detail)
+		}
 	}
 	for _, f := range found {
 		decided := slices.ContainsFunc(n.result.Steps, func(s *Step) bool {

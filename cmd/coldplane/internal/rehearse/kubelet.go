@@ -14,6 +14,7 @@ import (
 
 	"github.com/prometheus/procfs"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"coldplane/analyze/releases"
@@ -156,7 +157,19 @@ func (c *container) validatePod() {
 			return
 		}
 	}
-	if err != nil {
+	// Admission refuses a pod before or after its validation, and the kubelet asks no admission.
+	if status, ok := errors.AsType[*statusError](err); ok && (status.code == http.StatusUnprocessableEntity || c.unchanged()) {
 		c.omit("Whether the kubelet accepts the pod of %s.", c.name)
+	} else if err != nil {
+		c.step.doubt("The API server did not say whether the pod of %s is valid: %s.", c.name, gist.Elide(err.Error(), 200))
 	}
+}
+
+// unchanged reports that a kubelet has accepted all that the pod sets, apart from the programs and their flags.
+func (c *container) unchanged() bool {
+	now, before := c.pod.Spec.DeepCopy(), c.before()
+	for i := range now.Containers {
+		now.Containers[i].Image, now.Containers[i].Command, now.Containers[i].Args = "", nil, nil
+	}
+	return before != nil && equality.Semantic.DeepDerivative(*now, before.Spec)
 }

@@ -4,7 +4,6 @@ package rehearse
 
 import (
 	"cmp"
-	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/utils/ptr"
@@ -12,14 +11,14 @@ import (
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/model/podcheck"
 )
 
 // security is what the security contexts of a pod mean for one container.
 type security struct {
-	user                  int64 // -1 for the image's
-	groups                []int64
-	nonRoot, readOnlyRoot bool
-	untried               []any // what the sandbox does not apply, or only in part
+	podcheck.User
+	readOnlyRoot bool
+	untried      []any // what the sandbox does not apply, or only in part
 }
 
 func (c *container) security() security { return c.securityOf(&c.pod.Pod) }
@@ -31,15 +30,14 @@ func (c *container) securityOf(pod *corev1.Pod) security {
 			own = ptr.Deref(spec.SecurityContext, own)
 		}
 	}
-	s := security{user: ptr.Deref(cmp.Or(own.RunAsUser, shared.RunAsUser), -1), nonRoot: ptr.Deref(cmp.Or(own.RunAsNonRoot, shared.RunAsNonRoot), false), readOnlyRoot: ptr.Deref(own.ReadOnlyRootFilesystem, false),
-		groups: append([]int64{ptr.Deref(cmp.Or(own.RunAsGroup, shared.RunAsGroup), 0), ptr.Deref(shared.FSGroup, -1)}, shared.SupplementalGroups...)}
+	s := security{User: podcheck.UserOf(&shared, &own), readOnlyRoot: ptr.Deref(own.ReadOnlyRootFilesystem, false)}
 	note := func(set bool, value any) {
 		if set {
 			s.untried = append(s.untried, value)
 		}
 	}
 	seccomp, apparmor := cmp.Or(own.SeccompProfile, shared.SeccompProfile), cmp.Or(own.AppArmorProfile, shared.AppArmorProfile)
-	note(s.user > 0 || s.nonRoot, s.user)
+	note(s.ID > 0 || s.NonRoot, s.ID)
 	note(shared.Sysctls != nil, shared.Sysctls)
 	note(seccomp != nil && seccomp.LocalhostProfile != nil, seccomp)
 	note(apparmor != nil, apparmor)
@@ -49,19 +47,16 @@ func (c *container) securityOf(pod *corev1.Pod) security {
 	return s
 }
 
-// forbids reports that the pod is given a new user who cannot read a file. Only root's files count, because a copy may have lost other owners.
+// forbids reports that the pod is given a new user who cannot read a file.
 func (c *container) forbids(f *bundle.File) bool {
 	s, before := c.security(), c.before()
-	if s.user <= 0 || f.UID != 0 || before == nil || c.securityOf(before).user == s.user {
-		return false
-	}
-	return f.Mode&0o004 == 0 && (f.Mode&0o040 == 0 || !slices.Contains(s.groups, int64(f.GID)))
+	return before != nil && c.securityOf(before).ID != s.ID && s.CannotRead(f)
 }
 
-// checkUser fails a pod that must not run as root, and would. Kubernetes' own images do unless they are told otherwise.
+// checkUser fails a pod that must not run as root, and would.
 func (c *container) checkUser() {
 	versions, _ := running.OnNode.Get(c.facts) // nil has none
-	if s, v := c.security(), versions.Of(c.name); s.nonRoot && (s.user == 0 || s.user < 0 && v != nil && !v.Vendor) {
+	if v := versions.Of(c.name); c.security().ForbiddenRoot(v != nil && !v.Vendor) {
 		c.step.fail(c.at("securityContext"), "The kubelet does not start %s, because it has runAsNonRoot and would run as root.", c.name)
 	}
 }

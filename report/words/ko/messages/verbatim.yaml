@@ -5,3 +5,5 @@
 "state T": "state T"
 "retried": "retried"
 "auth: user name is empty": "auth: user name is empty"
+"clientConnection.kubeconfig": "clientConnection.kubeconfig"
+"oidc-issuer-url": "oidc-issuer-url"

@@ -1,4 +1,6 @@
-package drift
+// Package podcheck says why a static pod would not start. Kubernetes does not publish its validation of pods,
+// so this has the parts that an edit can break. testdata/examples.txt compares them with the real one.
+package podcheck
 
 import (
 	"fmt"
@@ -12,9 +14,8 @@ import (
 	"coldplane/internal/evidence/masked"
 )
 
-// PodRefusal says why the kubelet would refuse a pod, or returns nil. It has the parts of the validation
-// of pods that a patch or a volume can break although the manifest has each of its values, or by a new label or annotation.
-func PodRefusal(pod *corev1.Pod) error {
+// Refusal says why the kubelet would refuse a pod, or returns nil.
+func Refusal(pod *corev1.Pod) error {
 	for _, key := range slices.Sorted(maps.Keys(pod.Labels)) {
 		if value := pod.Labels[key]; !qualified(key) || value != masked.Unknown && len(validation.IsValidLabelValue(value)) > 0 {
 			return fmt.Errorf("the label %q is invalid", key)
@@ -45,7 +46,7 @@ func PodRefusal(pod *corev1.Pod) error {
 			return fmt.Errorf("%s is mounted twice", at)
 		}
 		for _, p := range []*corev1.Probe{c.StartupProbe, c.LivenessProbe, c.ReadinessProbe} {
-			if p != nil && p.HTTPGet != nil && (p.Exec != nil || p.TCPSocket != nil || p.GRPC != nil) {
+			if p != nil && alternatives(p.ProbeHandler) > 1 {
 				return fmt.Errorf("a probe of the container %q has two handlers", c.Name)
 			}
 		}
@@ -55,7 +56,9 @@ func PodRefusal(pod *corev1.Pod) error {
 			}
 		}
 	}
-	return nil
+	var v validator
+	v.spec(&pod.Spec)
+	return v.first
 }
 
 func qualified(name string) bool { return len(validation.IsQualifiedName(name)) == 0 }
