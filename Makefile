@@ -7,7 +7,7 @@ VERSION ?=
 TAGS    := grpcnotrace
 # On amd64, aligning functions to 16 bytes, not 32, saves 0.5 MB of padding.
 LDFLAGS := -s -w -funcalign=16 $(if $(VERSION),-X main.version=$(VERSION))
-# The commit, for cmd/coldplane/version.go. A source archive has it filled in there.
+# The commit, for cmd/coldplane/main.go. A source archive has it filled in there.
 STAMP_FORMAT := %H:%ct:%(describe:tags=true,match=v[0-9]*)
 COMMIT   = $(shell test -e .git && git log -1 --no-show-signature --format='$(STAMP_FORMAT)' 2>/dev/null)
 STAMP    = $(if $(COMMIT),-X "main.stamp=$(COMMIT)$(if $(shell git status --porcelain),:dirty)")
@@ -23,18 +23,24 @@ build test race lint compat fuzz: export GOGC ?= 400
 
 STATICCHECK := honnef.co/go/tools/cmd/staticcheck@v0.8.2
 
-.PHONY: tables defaults oracle build demo test race lint fuzz bench golden docs man picture size release torture damage sample clean supply vulnerable reproducible
+.PHONY: help build demo test test-slow race lint compat fuzz peers torture bin/lab lab campaign docs untranslated release clean
+.PHONY: goflags golden man picture sample size supply vulnerable reproducible test-install tables defaults oracle
+
+.DEFAULT_GOAL := build
+
+# The targets without a summary are steps of these or of .ci/run, or generate data: see docs/contributing.md.
+help:
+	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "make %-13s %s\n", $$1, $$2 }' Makefile
 
 # For go commands outside this file that are to share its builds.
-.PHONY: goflags
 goflags:
 	@echo '$(GOFLAGS)'
 
-build:
+build: ## write the static binary bin/coldplane
 	$(GO) build -ldflags '$(LDFLAGS) $(STAMP)' -o $(BIN) ./cmd/coldplane
 
 # Analyze an incident that was captured in the lab: the report on the terminal, the HTML beside it.
-demo: build
+demo: build ## analyze a sample incident
 	@mkdir -p demo
 	$(BIN) analyze testdata/demo/*.tar.zst --fail-on none --report html=demo/report.html
 	@echo
@@ -45,22 +51,21 @@ demo: build
 # `make lint` runs all of vet.
 SLOW := '^(Test|Fuzz)Slow'
 TEST := $(GO) test -count=1 -vet=off -timeout 30m
-test:
+test: ## run the tests that need no root and no real servers
 	$(TEST) -skip $(SLOW) ./...
 	cd lab && $(TEST) ./...
 	cd release && $(TEST) ./...
 
-.PHONY: test-slow
-test-slow:
+test-slow: ## run the other tests
 	$(TEST) -run $(SLOW) $$(grep -rlE --include='*_test.go' '^func (Test|Fuzz)Slow' . | xargs -n 1 dirname | sort -u)
 
 # The tests of `make test` under the race detector; RACE narrows it to some packages.
 # Compiling takes longer than the tests, so Kubernetes' generated code is not optimized.
 RACE ?= ./...
-race:
+race: ## run the tests under the race detector
 	CGO_ENABLED=1 $(TEST) -race -gcflags=all=-dwarf=false -gcflags='k8s.io/...=-N -l -dwarf=false' -skip $(SLOW) $(RACE)
 
-lint:
+lint: ## gofmt, vet and staticcheck
 	@bad=$$(gofmt -l $$(git ls-files '*.go')); test -z "$$bad" || { echo "not gofmt-clean: $$bad"; exit 1; }
 	$(GO) vet ./...
 	$(GO) run ./internal/tools/crossvet ./cmd/coldplane darwin windows
@@ -75,65 +80,24 @@ lint:
 RELEASES := 000f7772d47b8073d705f1db8ae24eb007c5d489 c12b6eab5933fd19b7d132db115ad10bd8a2b906 682703d5dfb26310784802b8c3616aeb265b04dc 3384b566d320c6661b62822e1e9135d19011862f
 AGAINST  ?= $(RELEASES)
 APIDIFF  := golang.org/x/exp/cmd/apidiff@v0.0.0-20261211212107-2c960c75c82f
-.PHONY: compat
-compat:
+compat: ## compare the Go API with that of the releases
 	@GO=$(GO) TAGS=$(TAGS) scripts/compat $(APIDIFF) $(AGAINST)
 
 # Every fuzz target for FUZZTIME each, with the processor time that it had.
 # ONLY=redact narrows it to packages or targets of such a name.
-fuzz:
+fuzz: ## fuzz each target for FUZZTIME
 	@GO=$(GO) scripts/fuzz $(FUZZTIME) '$(ONLY)'
 
-# Whole commands beside etcdutl, then the benchmarks. PEERS lists generated inputs, or
-# absolute paths of databases.
-PEERS ?= 256MiB key-dense 2GiB valid demo logs nodes serve
-.PHONY: peers
-bench: peers
-	$(GO) test -run '^$$' -bench . -benchmem ./...
-
-peers:
-	COLDPLANE_PEERS='$(PEERS)' $(GO) test -count=1 -timeout 30m -v -run '^TestPeers(Serve|Drill)?$$' ./cmd/coldplane
-
-# `coldplane rescue` beside etcdutl defrag.
-RESCUE_PEERS ?= with-log 205MiB 2GiB
-.PHONY: peers-rescue
-peers-rescue:
-	COLDPLANE_PEERS_RESCUE='$(RESCUE_PEERS)' $(GO) test -count=1 -timeout 30m -v -run '^TestPeersRescue$$' ./cmd/coldplane
-
-# `coldplane fleet analyze` on generated fleets of these sizes.
-FLEET ?= 100 1000
-.PHONY: bench-fleet
-bench-fleet:
-	COLDPLANE_FLEET='$(FLEET)' $(GO) test -count=1 -timeout 60m -v -run '^TestFleetScale$$' ./cmd/coldplane
-
-# `coldplane analyze` on a generated cluster with 30 pods on each Node, and on a tenth of it.
-CLUSTER_NODES ?= 5000
-.PHONY: bench-cluster
-bench-cluster:
-	COLDPLANE_NODES=$(CLUSTER_NODES) $(GO) test -count=1 -timeout 30m -v -run '^TestClusterScale$$' ./cmd/coldplane
-
-# `coldplane audit` beside jq, on a generated log of AUDIT_MIB.
-AUDIT_MIB ?= 2048
-.PHONY: peers-audit
-peers-audit:
-	COLDPLANE_AUDIT_MIB=$(AUDIT_MIB) $(GO) test -count=1 -timeout 60m -v -run '^TestAuditPeers$$' ./cmd/coldplane
-
-# `coldplane logs` beside zstd and grep, on a bundle with LOGS_MIB of logs.
-LOGS_MIB ?= 1024
-.PHONY: peers-logs
-peers-logs:
-	COLDPLANE_LOGS_MIB=$(LOGS_MIB) $(GO) test -count=1 -timeout 60m -v -run '^TestLogsPeers$$' ./cmd/coldplane
-
-# `coldplane collect` beside tar and zstd, on a node with a large database or with large logs, and `coldplane scrub` beside cp.
-.PHONY: peers-collect
-peers-collect:
-	COLDPLANE_PEERS_COLLECT=1 $(GO) test -count=1 -timeout 30m -v -run '^Test(Collect|Scrub)Peers$$' ./cmd/coldplane
+# ONLY is a pattern of the benchmarks in cmd/coldplane/bench, and DB a database of your own. They need GNU time.
+peers: ## benchmarks beside other tools and the last release; ONLY=. for all
+	COLDPLANE_BENCH_DB='$(abspath $(DB))' $(GO) test -vet=off -v -timeout 2h -benchtime 1x ./cmd/coldplane/bench \
+	  -bench '$(or $(ONLY),Database|Demo|Outage|Logs|Collect|DistinctErrors|MirrorPods)'
 
 # Every class of bad input, in one table: hostile archives and node roots, damaged
 # stores and logs, killed collections, full disks, planted secrets. TORTURE=short
 # tries a part in a few minutes, ONLY=Hostile the tests of such a name.
 TORTURE ?= full
-torture:
+torture: ## try damaged and hostile input
 	COLDPLANE_TORTURE=$(TORTURE) $(GO) run ./internal/tools/torture/run $(ONLY)
 
 # Break real control planes and fix them by the printed plans (needs root, systemd,
@@ -142,101 +106,16 @@ torture:
 KUBERNETES ?= new
 JOBS       ?= 1
 LAB        := --coldplane $(BIN) --kubernetes '$(KUBERNETES)' --programs '$(PROGRAMS)' --only '$(ONLY)'
-.PHONY: bin/lab lab campaign postmortem lab-examples
 bin/lab: build
 	cd lab && $(GO) build -o ../bin/lab .
 
-lab: bin/lab
+lab: bin/lab ## break real clusters and follow the plans (root)
 	bin/lab run $(LAB) --jobs $(JOBS)
 
-# Start the real components with wrong flags and files. SEED=0 takes a random seed.
+# SEED=0 takes a random seed, and ARGS are more flags.
 SEED ?= 0
-campaign: bin/lab
-	bin/lab campaign $(LAB) --seed $(SEED)
-
-# Restart, upgrade, harden and repair clusters, and expect no alarm (needs nftables too).
-.PHONY: harmless
-harmless: bin/lab
-	bin/lab harmless $(LAB) --seed $(SEED) --jobs $(JOBS)
-
-# Break what a control plane depends on, and expect the cause (needs nftables, haproxy and openssh-server too).
-.PHONY: faults faults-unsigned
-faults: bin/lab
-	bin/lab faults $(LAB) --seed $(SEED) --jobs $(JOBS)
-
-# Judge the collections in RESULTS again, with a coldplane in which no signature of a failure matches.
-faults-unsigned: bin/lab
-	$(GO) build -ldflags '-X coldplane/analyze/logs/signature.failures=off' -o bin/coldplane-unsigned ./cmd/coldplane
-	bin/lab faults --coldplane bin/coldplane-unsigned --reanalyze '$(RESULTS)'
-
-# Follow documented procedures with a mistake, or change a setting to another valid value (need what faults needs).
-# HELD_OUT=1 adds the procedures that are kept for a measuring run.
-.PHONY: procedures settings
-procedures: bin/lab
-	bin/lab procedures $(LAB) --seed $(SEED) --jobs $(JOBS) --max-delay 2m $(if $(HELD_OUT),--held-out)
-
-settings: bin/lab
-	bin/lab settings $(LAB) --seed $(SEED) --jobs $(JOBS) --max-delay 1m
-
-# Break and repair a cluster, and compare the story with the lab's probes (needs what faults needs).
-.PHONY: incidents
-incidents: bin/lab
-	bin/lab incidents $(LAB) --seed $(SEED) --jobs $(JOBS) --max-delay 2m
-
-# Throttle a disk, a CPU or a link, or start a greedy client, and expect it named (needs nftables and cgroup v1 too).
-.PHONY: slow
-slow: bin/lab
-	bin/lab slow $(LAB) --seed $(SEED) --jobs $(JOBS) --max-delay 1m
-
-# Fill etcd, and expect the writer named and a plan that leaves room.
-.PHONY: bloat
-bloat: bin/lab
-	bin/lab bloat $(LAB) --seed $(SEED) --jobs $(JOBS)
-
-# Customize, audit and upgrade clusters, and expect the audit to be right (needs containernetworking-plugins too).
-.PHONY: upgrades
-upgrades: bin/lab
-	bin/lab upgrades $(LAB) --seed $(SEED) --jobs $(JOBS) --max-delay 30s
-
-# Record what the real programs accept and serve, for the tests of the release tables (needs root and micromamba).
-SURVEY ?= 1.22.4 1.23.6 1.24.3 1.25.3 1.29.4 1.30.3 1.31.4 1.32.3 1.33.4 1.34.3 3.5.33 3.6.8
-.PHONY: survey
-survey: bin/lab
-	bin/lab survey $(SURVEY)
-	bin/lab survey --values $(filter 1.34.% 3.%,$(SURVEY))
-	bin/lab survey --examples $(filter 1.34.%,$(SURVEY))
-
-# Run a kube-apiserver on kine, and check get, etcd top, the scrub and the rules on its files (needs sqlite3, jq and zstd).
-.PHONY: kine
-kine: bin/lab
-	bin/lab kine --coldplane $(BIN)
-
-# Stage an incident; check analyze, audit, get and serve against the real cluster (needs tmux too).
-postmortem: bin/lab
-	bin/lab postmortem --coldplane $(BIN) --kubernetes '$(KUBERNETES)' --programs '$(PROGRAMS)'
-
-# Run the example Jobs and the DaemonSet on a real cluster, from the release's image. It replaces dist.
-lab-examples: bin/lab
-	$(MAKE) release PLATFORMS=linux/$$($(GO) env GOARCH)
-	bin/lab examples --coldplane $(BIN) --kubernetes '$(KUBERNETES)' --programs '$(PROGRAMS)'
-
-# Damage the files of real etcd 3.4, 3.5 and 3.6, and judge each `coldplane rescue` (needs micromamba).
-# KEEP is a directory for the recordings, ONLY the name of one trial.
-COUNT ?= 500
-.PHONY: rescue-campaign
-rescue-campaign: bin/lab
-	etcd=$$(bin/lab programs --etcd) && $(GO) run ./internal/tools/rescuecampaign/run \
-	  --coldplane $(BIN) --seed $(SEED) --count $(COUNT) --keep '$(KEEP)' --only '$(ONLY)' $$etcd
-
-# Take the same releases through restores and other events, and judge rescues from any mix of their files.
-.PHONY: rescue-histories
-rescue-histories: bin/lab
-	etcd=$$(bin/lab programs --etcd) && $(GO) run ./internal/tools/rescuecampaign/run --lives 12 \
-	  --coldplane $(BIN) --seed $(SEED) --count $(COUNT) --keep '$(KEEP)' --only '$(ONLY)' $$etcd
-
-# Damaged stores and logs alone.
-damage:
-	$(MAKE) torture ONLY=Damage
+campaign: bin/lab ## measure on random faults (root); without NAME, list the campaigns
+	@SEED=$(SEED) JOBS=$(JOBS) ONLY='$(ONLY)' KUBERNETES='$(KUBERNETES)' PROGRAMS='$(PROGRAMS)' scripts/campaign '$(NAME)' $(ARGS)
 
 # A bundle and a report of format FORMAT for the tests of compatibility. Those that exist are never written again.
 FORMAT ?= 1
@@ -246,20 +125,19 @@ golden: build
 	{ test -e $$r || ../../$(BIN) analyze $$b --as-of $(AS_OF) --fail-on none -o json --out $$r; } && ls -l $$b $$r
 
 # Pages generated from the code, and the output in the manual; CI fails when they are stale.
-docs:
-	COLDPLANE_DOCS=write $(GO) test -count=1 -run '^TestDocs(Output)?$$' ./cmd/coldplane
+docs: ## write the generated pages
+	COLDPLANE_DOCS=write $(GO) test -count=1 -run '^TestDocs(Output)?$$' ./cmd/coldplane/internal/cli ./cmd/coldplane/e2e
 
 # The messages that have no Korean yet.
-.PHONY: untranslated
-untranslated:
+untranslated: ## list the messages that have no Korean
 	@$(GO) run ./internal/tools/untranslated
 
 # Man pages, into dist/man, dated like the commit.
-ARCHIVED = $(shell sed -n 's/^var stamp = "\([0-9a-f]*:[0-9]*\):.*/\1/p' cmd/coldplane/version.go)
+ARCHIVED = $(shell sed -n 's/^var stamp = "\([0-9a-f]*:[0-9]*\):.*/\1/p' cmd/coldplane/main.go)
 man:
 	@mkdir -p dist/man
 	TZ=UTC SOURCE_DATE_EPOCH=$(word 2,$(subst :, ,$(or $(COMMIT),$(ARCHIVED)))) COLDPLANE_MAN=$(CURDIR)/dist/man \
-	  $(GO) test -count=1 -run '^TestManPages$$' ./cmd/coldplane
+	  $(GO) test -count=1 -run '^TestManPages$$' ./cmd/coldplane/internal/cli
 
 # The picture in the README: the demo's report in headless Chromium.
 picture: demo
@@ -278,7 +156,7 @@ IMAGE       ?= registry.example/coldplane
 MAINTAINER  ?= unspecified
 HOMEPAGE    ?=
 RELEASE_URL ?=
-release: build
+release: build ## write binaries, packages and images into dist
 	@rm -rf dist
 	@$(MAKE) --no-print-directory man
 	@for t in $(PLATFORMS); do \
@@ -292,7 +170,6 @@ release: build
 	@cd dist && LC_ALL=C && sha256sum coldplane* > SHA256SUMS && cat SHA256SUMS
 
 # Make the release for this machine, then install and run it in each way.
-.PHONY: test-install
 test-install:
 	$(MAKE) release PLATFORMS=$$($(GO) env GOOS)/$$($(GO) env GOARCH)
 	cd release && COLDPLANE_INSTALL=1 $(GO) test -count=1 -timeout 20m -v -run '^TestInstall' .
@@ -317,7 +194,7 @@ reproducible:
 	for d in $$a $$b; do git archive HEAD | tar -x -C $$d && (cd $$d && CGO_ENABLED=0 GOOS=linux GOARCH=amd64 $(GO) build -trimpath -buildvcs=false -tags $(TAGS) -ldflags '$(LDFLAGS)' -o out ./cmd/coldplane) || exit 1; done && \
 	sha256sum $$a/out $$b/out && cmp $$a/out $$b/out && echo "reproducible"
 
-clean:
+clean: ## remove what was built
 	rm -rf bin demo dist
 
 # The tables of what each release accepts, from the sources (needs a module proxy).

@@ -26,6 +26,8 @@ func (r *Report) MapTexts(f func(string) string) *Report {
 	out := *r
 	texts(&out.AsOfDetail)
 	each(&out.Inputs, func(in *Input) { each(&in.Notes, func(s *string) { texts(s) }) })
+	each(&out.Timeline, func(e *Event) { texts(&e.Text) })
+	each(&out.ChangeGaps, func(g *Gap) { texts(&g.Detail) })
 	each(&out.Findings, finding)
 	each(&out.Suppressed, finding)
 	each(&out.Results, func(x *Result) { each(&x.Gaps, func(g *Gap) { texts(&g.Detail) }) })

@@ -1,6 +1,9 @@
 package report
 
-import "io"
+import (
+	"io"
+	"time"
+)
 
 // Options of a format. Each uses what it can.
 type Options struct {
@@ -8,6 +11,8 @@ type Options struct {
 	Color bool   // ANSI colours in text
 	Wide  bool   // everything: all evidence, info findings, results
 	Lang  string // "" or "en", "ko"; see package words
+
+	Zone *time.Location // of the times in text, Markdown and HTML; nil is UTC
 
 	// Rules documents the rules that were asked. A report says only what
 	// came of them; formats that print titles, reasons and help of rules

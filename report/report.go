@@ -41,6 +41,9 @@ type Report struct {
 	Suppressed      []Finding  `json:"suppressed,omitempty"` // findings a waiver covers
 	Messages        []Message  `json:"messages,omitempty"`   // for translation; absent from reports saved by earlier versions
 
+	// Arguments are the inputs as the command line named them, for the commands that the report suggests.
+	Arguments []string `json:"arguments,omitempty"`
+
 	// ChangeGaps says which changes the timeline lacks for want of evidence.
 	ChangeGaps []Gap `json:"changeGaps,omitempty"`
 

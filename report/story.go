@@ -96,10 +96,11 @@ type Impact struct {
 // A Cause is what brought an incident about.
 type Cause struct {
 	Subject
-	Text     string     `json:"text"`
-	Grounds  Grounds    `json:"grounds,omitempty"`
-	Finding  string     `json:"finding,omitempty"` // ID of the finding that says so, if one does
-	Evidence []Evidence `json:"evidence"`
+	Text       string     `json:"text"`
+	Grounds    Grounds    `json:"grounds,omitempty"`
+	Finding    string     `json:"finding,omitempty"`    // ID of the finding that says so, if one does
+	WithRepair bool       `json:"withRepair,omitempty"` // Text also says what ended the incident
+	Evidence   []Evidence `json:"evidence"`
 }
 
 // A Part is what a moment is to the story of an incident.

@@ -163,7 +163,7 @@ func (a *analysis) decide(explain cause.Explainer) {
 	listNotUnderstood(e, r)
 	d.Decide()
 	a.addHistory()
-	addOnsets(r)
+	addOnsets(r, e.Messages())
 	r.Sort()
 	if r.Plan = plan.Make(e, r); r.Plan != nil {
 		r.Verdict.Upgrade = r.Plan.Summary

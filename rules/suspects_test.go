@@ -12,6 +12,7 @@ import (
 	"coldplane/analyze/analyzetest"
 	"coldplane/analyze/pki/pkitest"
 	"coldplane/internal/model/component"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 
@@ -71,7 +72,7 @@ func TestOnsetsAreInTheTimeline(t *testing.T) {
 		Verdict:  report.Verdict{State: report.StateUndetermined, Incident: report.IncidentOngoing, Headline: new("f")},
 		Findings: []report.Finding{{ID: "f", Rule: "STA302", Kind: report.Symptom, ObservedAt: &onset, Message: "It crashes. Often."}},
 	}
-	addOnsets(r)
+	addOnsets(r, &msg.Table{})
 	if e := r.Timeline[len(r.Timeline)-1]; e.Finding != "f" || !e.Time.Equal(onset) || e.Text != "STA302 began: It crashes." {
 		t.Errorf("the onset is %+v", e)
 	}

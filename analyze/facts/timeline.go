@@ -1,7 +1,6 @@
 package facts
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -14,6 +13,7 @@ import (
 	"coldplane/analyze/pki"
 	"coldplane/bundle"
 	"coldplane/internal/model/component"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 
@@ -37,7 +37,7 @@ func Timeline(e *analyze.Engine) []report.Event {
 		t.containers(c, n, t.crashes(c))
 		t.nodeChanges(c)
 		if !n.CollectedAt.IsZero() {
-			t.add(n.CollectedAt, n.Name, "collection", "evidence collected", n.Ref("/"))
+			t.add(n.CollectedAt, n.Name, "collection", msg.Text("evidence collected"), n.Ref("/"))
 		}
 		t.right(n, first)
 	}
@@ -70,11 +70,11 @@ type teller struct {
 	events []report.Event
 }
 
-func (t *teller) add(at time.Time, node, source, text string, ref bundle.Ref) {
+func (t *teller) add(at time.Time, node, source string, text msg.Text, ref bundle.Ref) {
 	if at.IsZero() {
 		return
 	}
-	ev := report.Event{Time: at.UTC(), Node: node, Source: source, Text: text}
+	ev := report.Event{Time: at.UTC(), Node: node, Source: source, Text: t.e.Render(text)}
 	if !ref.IsZero() {
 		e := analyze.ToEvidence(ref, "", report.RoleContext)
 		ev.Ref = &e
@@ -83,7 +83,7 @@ func (t *teller) add(at time.Time, node, source, text string, ref bundle.Ref) {
 }
 
 // addAbout adds an entry about a component other than its source.
-func (t *teller) addAbout(c report.ComponentName, at time.Time, node, source, text string, ref bundle.Ref) {
+func (t *teller) addAbout(c report.ComponentName, at time.Time, node, source string, text msg.Text, ref bundle.Ref) {
 	if !at.IsZero() {
 		t.add(at, node, source, text, ref)
 		t.events[len(t.events)-1].Component = c
@@ -98,7 +98,7 @@ func (t *teller) kind(k string) {
 }
 
 // gap adds a stretch in which nothing was written.
-func (t *teller) gap(from, until time.Time, node, source, text string, ref bundle.Ref) {
+func (t *teller) gap(from, until time.Time, node, source string, text msg.Text, ref bundle.Ref) {
 	if from.IsZero() || !until.After(from) {
 		return
 	}
@@ -125,12 +125,12 @@ func (t *teller) logs(c *analyze.Ctx, n *bundle.Node) {
 				continue
 			}
 			at := logs.At{Stream: f.Stream, Stat: f.Stat, Hit: h}
-			text := f.Stat.Sig.Means
+			text := msg.Plain(f.Stat.Sig.Means)
 			if v := values(at); v != "" {
-				text += " (" + v + ")"
+				text = msg.Sprintf("%s (%s)", text, v)
 			}
 			if len(hits) > perText && i == len(hits)-perText/2 || i == len(hits)-1 && f.Count > len(hits) {
-				text += fmt.Sprintf(" (%d times in total)", f.Count)
+				text = msg.Sprintf("%s (%d times in total)", text, f.Count)
 			}
 			if h.Time.IsZero() {
 				continue
@@ -146,7 +146,7 @@ func (t *teller) logs(c *analyze.Ctx, n *bundle.Node) {
 	}
 	gaps := l.Silences(silence)
 	for _, g := range gaps[max(0, len(gaps)-maxGaps):] {
-		t.gap(g.From, g.To, n.Name, "logs", "nothing was logged on this node", n.Ref("/"))
+		t.gap(g.From, g.To, n.Name, "logs", msg.Text("nothing was logged on this node"), n.Ref("/"))
 	}
 }
 
@@ -173,7 +173,7 @@ func (t *teller) containers(c *analyze.Ctx, n *bundle.Node, crashed map[*cri.Con
 		if x.Namespace != "kube-system" && signature.Named(x.Name) == 0 {
 			continue
 		}
-		t.addAbout(report.ComponentName(x.Name), x.Began(), n.Name, "runtime", fmt.Sprintf("container %s started, attempt %d", x.Name, max(x.Attempt, 0)), x.Where())
+		t.addAbout(report.ComponentName(x.Name), x.Began(), n.Name, "runtime", msg.Sprintf("container %s started, attempt %d", x.Name, max(x.Attempt, 0)), x.Where())
 		if x.State == cri.Exited && !crashed[x] {
 			t.addAbout(report.ComponentName(x.Name), x.FinishedAt, n.Name, "runtime", containerExit(x), x.Where())
 		}
@@ -186,7 +186,7 @@ func (t *teller) containers(c *analyze.Ctx, n *bundle.Node, crashed map[*cri.Con
 	for _, x := range v.Sandboxes {
 		if r := (reading{x.Pod, x.ConfigSeen}); x.ConfigSource == "file" && !told[r] {
 			told[r] = true
-			t.addAbout(component.Named(x.Pod), x.ConfigSeen, n.Name, "kubelet", "static pod "+x.Pod+" read from its manifest", x.Ref)
+			t.addAbout(component.Named(x.Pod), x.ConfigSeen, n.Name, "kubelet", msg.Sprintf("static pod %s read from its manifest", x.Pod), x.Ref)
 		}
 	}
 }
@@ -209,18 +209,18 @@ func (t *teller) certificates(c *analyze.Ctx) {
 				continue
 			}
 			if cert.NotAfter.Before(asOf) && asOf.Sub(cert.NotAfter) < 90*24*time.Hour {
-				t.add(cert.NotAfter, n.Name, "certificate", cr.Name()+" expired", cr.Ref())
+				t.add(cert.NotAfter, n.Name, "certificate", msg.Sprintf("%s expired", cr.Name()), cr.Ref())
 			}
 			if !cert.NotBefore.Before(asOf) || asOf.Sub(cert.NotBefore) >= 7*24*time.Hour {
 				continue
 			}
 			// That is not when it was made: kubeadm dates it back.
 			if i, ok := began[cert.NotBefore]; ok {
-				t.events[i].Text += ", " + cr.Name()
+				t.events[i].Text = t.e.Render(msg.Sprintf("%s, %s", t.events[i].Text, cr.Name()))
 				continue
 			}
 			began[cert.NotBefore] = len(t.events)
-			t.add(cert.NotBefore, n.Name, "certificate", "became valid: "+cr.Name(), cr.Ref())
+			t.add(cert.NotBefore, n.Name, "certificate", msg.Sprintf("became valid: %s", cr.Name()), cr.Ref())
 		}
 	}
 }

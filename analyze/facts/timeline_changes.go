@@ -9,7 +9,7 @@ import (
 )
 
 func (t *teller) addChange(x change.Change, node string) {
-	t.addAbout(x.Component, x.Time, node, x.Source, t.e.Render(x.Text()), x.Ref)
+	t.addAbout(x.Component, x.Time, node, x.Source, x.Text(), x.Ref)
 	t.events[len(t.events)-1].Change = &x.Changed
 	if !x.Until.IsZero() {
 		t.events[len(t.events)-1].Until = new(x.Until.UTC())
@@ -28,7 +28,7 @@ func MachineEvents(e *analyze.Engine) []report.Event {
 		if timers, err := host.Timers.Get(e.Ctx(n)); err == nil {
 			for i, x := range timers.Items {
 				if x.LastRun != nil {
-					t.add(*x.LastRun, n.Name, "host", e.Render(msg.Sprintf("last run of %s", x.Name)), timers.Refs[i])
+					t.add(*x.LastRun, n.Name, "host", msg.Sprintf("last run of %s", x.Name), timers.Refs[i])
 				}
 			}
 		}

@@ -2,7 +2,6 @@ package facts
 
 import (
 	"cmp"
-	"fmt"
 
 	"coldplane/analyze"
 	"coldplane/analyze/cri"
@@ -11,6 +10,7 @@ import (
 	"coldplane/internal/diagnosis/observe/process"
 	"coldplane/internal/model/health"
 	"coldplane/internal/text/gist"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 
@@ -28,9 +28,9 @@ func (t *teller) crashes(c *analyze.Ctx) map[*cri.Container]bool {
 			}
 			source, text, ref := exitOf(p, r)
 			if w := r.Words(); w != nil && !w.Orderly {
-				text, ref = text+": "+gist.Of(scan.Redact(w.Text)), r.Log.Stream.Ref(w.Line.Number, w.Line.Offset)
+				text, ref = msg.Sprintf("%s: %s", text, gist.Of(scan.Redact(w.Text))), r.Log.Stream.Ref(w.Line.Number, w.Line.Offset)
 				if w.Earlier != nil {
-					text += " (after: " + gist.Of(scan.Redact(w.Earlier.Text())) + ")"
+					text = msg.Sprintf("%s (after: %s)", text, gist.Of(scan.Redact(w.Earlier.Text())))
 				}
 			}
 			t.addAbout(p.Component, r.EndedAt(), c.Node().Name, source, text, ref)
@@ -42,29 +42,29 @@ func (t *teller) crashes(c *analyze.Ctx) map[*cri.Container]bool {
 }
 
 // exitOf says how a run ended, as the runtime or else its log shows it.
-func exitOf(p health.Program, r process.Run) (source, text string, ref bundle.Ref) {
+func exitOf(p health.Program, r process.Run) (source string, text msg.Text, ref bundle.Ref) {
 	if r.Container != nil {
 		return "runtime", containerExit(r.Container), r.Container.Where()
 	}
-	source, text = string(p.Component), string(p.Component)+" exited"
+	source, text = string(p.Component), msg.Sprintf("%s exited", p.Component)
 	if p.Component == health.Unidentified {
-		source, text = r.Log.Stream.File.Name(), "the program exited"
+		source, text = r.Log.Stream.File.Name(), msg.Text("the program exited")
 	}
 	if code := r.ExitCode(); code >= 0 {
-		text += fmt.Sprintf(" with code %d", code)
+		text = msg.Sprintf("%s with code %d", text, code)
 	} else if how := cmp.Or(r.Log.Signal, r.Log.Result); how != "" {
-		text += " (" + how + ")"
+		text = msg.Sprintf("%s (%s)", text, how)
 	}
 	return source, text, r.Log.Stream.Ref(r.Log.Last.Number, r.Log.Last.Offset)
 }
 
-func containerExit(x *cri.Container) string {
-	text := "container " + x.Name + " exited"
+func containerExit(x *cri.Container) msg.Text {
+	text := msg.Sprintf("container %s exited", x.Name)
 	if x.ExitCode != nil {
-		text += fmt.Sprintf(" with code %d", *x.ExitCode)
+		text = msg.Sprintf("%s with code %d", text, *x.ExitCode)
 	}
 	if x.Reason != "" && x.Reason != "Error" {
-		text += " " + x.Reason
+		text = msg.Sprintf("%s %s", text, x.Reason)
 	}
 	return text
 }

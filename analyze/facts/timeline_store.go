@@ -1,7 +1,6 @@
 package facts
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -10,6 +9,7 @@ import (
 
 	"coldplane/analyze"
 	"coldplane/analyze/objects"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 
@@ -22,13 +22,13 @@ func (t *teller) store(c *analyze.Ctx) {
 	}
 	if p, ok := s.LastWrite(); ok {
 		ref := s.DB.File.Ref().AtKey(p.Key, p.Rev)
-		t.add(p.Time, "", "etcd", "last write to etcd", ref)
+		t.add(p.Time, "", "etcd", msg.Text("last write to etcd"), ref)
 		t.kind(report.EventMark)
 		if n := len(t.events); n > 0 {
 			t.events[n-1].Benign = true
 		}
 		if a := c.AsOf(); s.DB.InUse() && a.Source != "inferred" && a.Time.Sub(p.Time) > time.Minute {
-			t.gap(p.Time, a.Time, "", "etcd", "no more writes to etcd", ref)
+			t.gap(p.Time, a.Time, "", "etcd", msg.Text("no more writes to etcd"), ref)
 		}
 	}
 	t.leaders(s)
@@ -36,7 +36,7 @@ func (t *teller) store(c *analyze.Ctx) {
 		for _, cond := range n.Value.Status.Conditions {
 			if cond.Type == corev1.NodeReady {
 				first := len(t.events)
-				t.add(cond.LastTransitionTime.Time, n.Value.Name, "node status", fmt.Sprintf("Ready became %s (%s)", cond.Status, cond.Reason), n.Ref)
+				t.add(cond.LastTransitionTime.Time, n.Value.Name, "node status", msg.Sprintf("Ready became %s (%s)", cond.Status, cond.Reason), n.Ref)
 				if cond.Status != corev1.ConditionUnknown { // its kubelet wrote that
 					t.right(t.e.Set().Node(n.Value.Name), first)
 				}
@@ -48,7 +48,7 @@ func (t *teller) store(c *analyze.Ctx) {
 		if v.Type != corev1.EventTypeWarning || v.Namespace != "kube-system" && v.Kind != "Node" {
 			continue
 		}
-		t.add(v.Last, "", "event", fmt.Sprintf("%s %s: %s", v.Kind, v.Object, v.Reason), ev.Ref)
+		t.add(v.Last, "", "event", msg.Plain(v.Kind+" "+v.Object+": "+v.Reason), ev.Ref)
 	}
 }
 
@@ -56,9 +56,9 @@ func (t *teller) store(c *analyze.Ctx) {
 func (t *teller) leaders(s *objects.Set) {
 	for _, h := range s.Holdings() {
 		who, _, _ := strings.Cut(h.Holder, "_")
-		text := "lease " + h.Lease + " acquired by " + who
+		text := msg.Sprintf("lease %s acquired by %s", h.Lease, who)
 		if who == "" {
-			text = "lease " + h.Lease + " released"
+			text = msg.Sprintf("lease %s released", h.Lease)
 		}
 		first := len(t.events)
 		t.add(h.Since, "", "etcd", text, h.Ref)

@@ -1,76 +1,13 @@
-// Command coldplane finds out, from files alone, what is wrong with a
-// Kubernetes control plane. One file here per subcommand.
+// Command coldplane finds out, from files alone, what is wrong with a Kubernetes control plane.
 package main
 
-import (
-	"context"
-	"fmt"
-	"io"
-	"os"
-	"os/signal"
-	"syscall"
-	"time"
+import "coldplane/cmd/coldplane/internal/cli"
 
-	"golang.org/x/term"
+// version is set by make VERSION=..., and overrides the one that the commit implies.
+var version string
 
-	"coldplane/cmd/coldplane/confine"
-)
+// stamp is the commit, with its time and tag. git archive fills it in (see
+// .gitattributes) and make sets it, with ":dirty" appended for a modified tree.
+var stamp = "$Format:%H:%ct:%(describe:tags=true,match=v[0-9]*)$"
 
-// An env is everything a command takes from the process it runs in.
-type env struct {
-	in       io.Reader
-	out, err io.Writer
-	now      func() time.Time
-	getenv   func(string) string
-	outTTY   bool // stdout is a terminal
-	errTTY   bool
-	width    int // columns of stdout; 0 when not a terminal
-	height   int // lines of it
-	root     bool
-	args     []string // the command line
-	alone    bool     // the command has the process to itself, so it may tune the garbage collector
-	plugin   bool     // started as kubectl coldplane
-
-	// child is set in a confined child; spawn starts one and is nil where commands
-	// run in this process.
-	child *child
-	spawn func(ctx context.Context, scratchIn string, cpu time.Duration) (confine.End, bool)
-
-	atExit func() // set by a command; called when it, or its child, has ended in any way
-}
-
-// warn prints a line that is no error.
-func (e *env) warn(s string) { fmt.Fprintf(e.err, "coldplane: warning: %s\n", s) }
-
-func main() {
-	ends := []os.Signal{os.Interrupt, syscall.SIGTERM}
-	if !signal.Ignored(syscall.SIGHUP) { // nohup
-		ends = append(ends, syscall.SIGHUP)
-	}
-	ctx, stop := signal.NotifyContext(context.Background(), ends...)
-	e := &env{
-		in: os.Stdin, out: os.Stdout, err: os.Stderr, now: time.Now, getenv: os.Getenv, alone: true,
-		outTTY: term.IsTerminal(int(os.Stdout.Fd())), errTTY: term.IsTerminal(int(os.Stderr.Fd())),
-	}
-	if e.outTTY {
-		if w, h, err := term.GetSize(int(os.Stdout.Fd())); err == nil {
-			e.width, e.height = w, h
-		}
-	}
-	e.root = os.Geteuid() == 0
-	var args []string
-	if e.child, args = childArgs(os.Args[1:]); e.child != nil {
-		e.err = confine.NoteCrash(e.child.scratch)
-	} else {
-		e.spawn = func(ctx context.Context, scratchIn string, cpu time.Duration) (confine.End, bool) {
-			return confine.Spawn(ctx, args, scratchIn, cpu)
-		}
-	}
-	e.plugin, args = kubectlPlugin(os.Args[0], args)
-	code := run(ctx, e, args)
-	stop()
-	if e.child != nil {
-		code = confine.Exit(code)
-	}
-	os.Exit(code)
-}
+func main() { cli.Main(version, stamp) }

@@ -50,7 +50,7 @@ func (p pen) finding(f findingView) g.Node {
 	return h.Article(h.Class("finding "+class), h.ID(f.Anchor), h.Data("severity", class), h.Data("node", f.Node), h.Data("family", f.Family), h.Data("rule", f.Rule),
 		h.H3(p.severity(f.Severity), space, rule(f.Rule), space, g.Text(f.Title)),
 		h.P(h.Class("where"), nodeBefore(f.Node), g.Text(f.Subject),
-			g.If(f.Confidence != report.Certain, g.Group{space, h.Span(h.Class("conf"), g.Text("("), p.word(f.Confidence), g.Text(")"))}), stampAfter(f.ObservedAt)),
+			g.If(f.Confidence != report.Certain, g.Group{space, h.Span(h.Class("conf"), g.Text("("), p.word(f.Confidence), g.Text(")"))}), p.stampAfter(f.ObservedAt)),
 		h.P(h.Class("message"), g.Text(f.Message)),
 		g.If(f.StoreAt == "", p.usage(f.Store)),
 		g.If(f.StoreAt != "", h.P(h.A(h.Href("#"+f.StoreAt), p.t("What fills the database")))),

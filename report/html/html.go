@@ -22,7 +22,7 @@ import (
 
 // Write writes the report.
 func Write(w io.Writer, r *report.Report, o report.Options) error {
-	p := pen{words.For(o.Lang)}
+	p := pen{words.For(o.Lang).In(o.Zone)}
 	r = clean(p.say.Report(r, o))
 	o.Rules = slices.Concat(o.Rules, r.CustomRules)
 	v := newView(r, o, p.say)
@@ -62,7 +62,7 @@ func (p pen) report(v *view, digest string) []g.Node {
 		p.verdict(v),
 		h.Main(
 			h.P(h.Class("paper note"), g.Text(T("Collapsed sections (▸) are not printed. Expand them before you print."))),
-			p.digest(digest),
+			p.digest(v.Report, digest),
 			p.plan(v.Upgrade),
 			p.baseline(v.Since),
 			p.findings(v),

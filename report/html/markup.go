@@ -8,7 +8,6 @@ import (
 	g "maragu.dev/gomponents"
 	h "maragu.dev/gomponents/html"
 
-	"coldplane/bundle"
 	"coldplane/report"
 	"coldplane/report/internal/brief"
 	"coldplane/report/words"
@@ -114,16 +113,16 @@ func nodeAfter(name string) g.Node {
 	return g.If(name != "", g.Group{space, h.Span(h.Class("node"), g.Text(name))})
 }
 
-func stamp(t time.Time) g.Node {
-	return h.Time(h.DateTime(t.UTC().Format(time.RFC3339Nano)), g.Text(bundle.FormatTime(t)))
+func (p pen) stamp(t time.Time) g.Node {
+	return h.Time(h.DateTime(t.UTC().Format(time.RFC3339Nano)), g.Text(p.say.Time(t)))
 }
 
 // stampAfter is a time that may not be known, with a space before it.
-func stampAfter(t *time.Time) g.Node {
+func (p pen) stampAfter(t *time.Time) g.Node {
 	if t == nil {
 		return nil
 	}
-	return g.Group{space, stamp(*t)}
+	return g.Group{space, p.stamp(*t)}
 }
 
 const maxShort = 110 // columns of a reason inside a table

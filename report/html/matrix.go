@@ -31,7 +31,7 @@ func (p pen) answer(r *report.MatrixRow) g.Node {
 	if r == nil {
 		return h.Td(h.Span(h.Class("none"), h.TitleAttr(p.say.T("not checked")), g.Text("·")))
 	}
-	return h.Td(p.status(r.State), stampAfter(r.Time), h.Span(h.Class("how"), shortened(r.Text)),
+	return h.Td(p.status(r.State), p.stampAfter(r.Time), h.Span(h.Class("how"), shortened(r.Text)),
 		g.Map(r.Evidence, func(e report.Evidence) g.Node { return p.evidence(e, r.Subject) }))
 }
 
@@ -48,7 +48,7 @@ func (p pen) nodes(v *view) g.Node {
 					return g.Group{h.Span(h.Class("chip"), h.TitleAttr(c.Path), g.Text(c.Name+" "+c.Version)), space}
 				})),
 				h.Td(g.If(n.DataDir != "", h.Code(h.Class("id"), g.Text(n.DataDir)))),
-				h.Td(stampAfter(n.AsOf), p.timeSource(n.AsOfSource), g.If(n.AsOfDetail != "", g.Text(": "+n.AsOfDetail))))
+				h.Td(p.stampAfter(n.AsOf), p.timeSource(n.AsOfSource), g.If(n.AsOfDetail != "", g.Text(": "+n.AsOfDetail))))
 		})),
 		p.versions(v.Versions))
 }

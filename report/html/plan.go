@@ -10,14 +10,13 @@ import (
 	"coldplane/report"
 )
 
-// A planView is the checklist of a pre-upgrade audit with its findings.
+// A planView is the checklist of a pre-upgrade audit.
 type planView struct {
 	*report.Plan
-	Class         string // of the state
-	Stops, Settle []*findingView
+	Class string // of the state
 }
 
-func newPlan(p *report.Plan, byID map[string]*findingView) *planView {
+func newPlan(p *report.Plan) *planView {
 	if p == nil {
 		return nil
 	}
@@ -25,7 +24,7 @@ func newPlan(p *report.Plan, byID map[string]*findingView) *planView {
 	if class == "" {
 		class = "unknown"
 	}
-	return &planView{Plan: p, Class: class, Stops: known(byID, p.Blockers), Settle: known(byID, p.Warnings)}
+	return &planView{Plan: p, Class: class}
 }
 
 // A baselineView is what changed since an earlier report.
@@ -48,8 +47,6 @@ func (p pen) plan(v *planView) g.Node {
 	return p.section("plan", p.say.T("Upgrade plan"),
 		h.P(h.Class("big"), g.Text(cmp.Or(v.From, "?")+" → "+v.To()+": "), h.Strong(h.Class("st "+v.Class), g.Text(strings.ToUpper(p.say.T(v.Outcome()))))),
 		h.P(g.Text(v.Summary)),
-		p.named(p.say.T("Blocks the upgrade"), v.Stops),
-		p.named(p.say.T("Warnings"), v.Settle),
 		g.If(len(v.First) > 0, g.Group{h.H3(p.t("Before you begin")), p.steps(v.First)}),
 		g.Map(v.Stages, func(s report.PlanStage) g.Node {
 			name := p.say.T("Upgrade to %s", s.Version)

@@ -107,7 +107,7 @@ func (p pen) members(ms []report.Member) g.Node {
 			role += " ★ " + p.say.T("leader")
 		}
 		return h.Tr(td(m.Name), h.Td(h.Code(h.Class("id"), g.Text(m.ID))), td(m.Node), td(role),
-			h.Td(h.Class("told"), p.status(m.State), space, shortened(m.Why), stampAfter(m.Time)), td(m.Version),
+			h.Td(h.Class("told"), p.status(m.State), space, shortened(m.Why), p.stampAfter(m.Time)), td(m.Version),
 			tdKnown(int64(m.Term), plain), tdKnown(int64(m.Index), plain), tdKnown(m.Revision, plain), tdKnown(m.Size, bundle.FormatBytes), h.Td(codes("id", m.PeerURLs)))
 	})))
 }

@@ -36,18 +36,18 @@ func (p pen) series(all []report.Series, w window, wanted func(report.Series) bo
 		}
 		if rows != nil {
 			groups = append(groups, h.Div(h.Class("lanes series"), h.Role("group"), h.Aria("label", plot[1]), h.B(g.Text(plot[1])), h.Div(g.Map(rows, func(s report.Series) g.Node {
-				return row("bars", strings.TrimSpace(s.Node+" "+p.say.T("up to %s", amount(s, peakOf(s)))), seriesBars(s, peakOf(rows...), w))
+				return row("bars", strings.TrimSpace(s.Node+" "+p.say.T("up to %s", amount(s, peakOf(s)))), p.seriesBars(s, peakOf(rows...), w))
 			}))))
 		}
 	}
 	return groups
 }
 
-func seriesBars(s report.Series, scale float64, w window) g.Node {
+func (p pen) seriesBars(s report.Series, scale float64, w window) g.Node {
 	return g.Map(s.Points[:min(len(s.Points), maxPlotBars)], func(point report.Point) g.Node {
 		height, left := max(100*point.Value/scale, 6), w.x(point.Time)
 		return g.El("rect", percentAt("x", left), percentAt("width", w.x(point.Time.Add(stepOf(s)))-left), percentAt("y", 100-height), percentAt("height", height),
-			g.El("title", g.Text(point.Time.UTC().Format(time.DateTime)+"  "+amount(s, point.Value))))
+			g.El("title", g.Text(p.say.Local(point.Time).Format(time.DateTime)+"  "+amount(s, point.Value))))
 	})
 }
 

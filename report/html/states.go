@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	g "maragu.dev/gomponents"
@@ -117,17 +118,14 @@ func (p pen) states(v *statesView, id string, w window, most int, series g.Node)
 	}
 	all := v.nodes(w, len(v.lanes))
 	return h.Figure(h.ID(id), h.Class("states"),
-		h.FigCaption(g.Text(p.say.T("%s to %s UTC", w.from.UTC().Format(time.DateTime), sameDay(w.to, w.from))), p.legend()),
-		h.Div(h.Class("plot"), h.Div(axisRow(w), p.changeRow(v, w), group(p.say.T("cluster"), ""),
+		h.FigCaption(g.Text(p.say.Local(w.from).Format(time.DateTime)+" – "+p.sameDay(w.to, w.from)+" "+p.say.Zone(w.to)), p.legend()),
+		h.Div(h.Class("plot"), h.Div(p.axisRow(w), p.changeRow(v, w), group(p.say.T("cluster"), ""),
 			g.Map(v.nodes(w, most), func(node string) g.Node { return group(node, node) }), series)),
 		g.If(len(all) > most, h.P(h.Class("note"), h.A(h.Href("#timeline"), p.t("and %d more", len(all)-most)))))
 }
 
-func sameDay(t, as time.Time) string {
-	if t.UTC().Truncate(day).Equal(as.UTC().Truncate(day)) {
-		return t.UTC().Format(time.TimeOnly)
-	}
-	return t.UTC().Format(time.DateTime)
+func (p pen) sameDay(t, as time.Time) string {
+	return strings.TrimPrefix(p.say.Local(t).Format(time.DateTime), p.say.Local(as).Format(time.DateOnly+" "))
 }
 
 func (p pen) legend() g.Node {
@@ -170,7 +168,7 @@ func (p pen) lane(v *statesView, index int, w window) g.Node {
 	}
 	return row(class, cmp.Or(string(l.Component), brief.Name(l.Function, p.say)), v.incidentLines(w), g.Map(shown[max(0, len(shown)-maxSpans):], func(i int) g.Node {
 		s, id := l.Spans[i], fmt.Sprintf("s%d-%d", index, i)
-		title := fmt.Sprintf("%s: %s, %s – %s (%s)", l.Subject, brief.Token(string(s.State), p.say), sameDay(s.From, w.from), sameDay(s.To, w.from), p.say.Duration(report.Lasted(s.From, s.To)))
+		title := fmt.Sprintf("%s: %s, %s – %s (%s)", l.Subject, brief.Token(string(s.State), p.say), p.sameDay(s.From, w.from), p.sameDay(s.To, w.from), p.say.Duration(report.Lasted(s.From, s.To)))
 		p.detail(v, id, title, s.Text, s.Evidence, l.Node)
 		from, to := w.x(s.From), w.x(s.To)
 		return h.A(h.Href("#"+id), g.El("title", g.Text(title)),
@@ -231,7 +229,7 @@ func (p pen) changeRow(v *statesView, w window) g.Node {
 		if e.Ref != nil {
 			seen = append(seen, *e.Ref)
 		}
-		title := sameDay(e.Time, w.from) + " " + e.Node
+		title := p.sameDay(e.Time, w.from) + " " + e.Node
 		p.detail(v, id, title, e.Text, seen, e.Node)
 		return h.A(h.Href("#"+id), g.El("title", g.Text(title+" "+e.Text)), g.El("circle", percentAt("cx", min(max(w.x(e.Time), 1.5), 98.5)), g.Attr("cy", "50%"), g.Attr("r", "5")))
 	}))))
@@ -240,7 +238,7 @@ func (p pen) changeRow(v *statesView, w window) g.Node {
 func ungrouped(rows ...g.Node) g.Node { return h.Div(h.Class("lanes"), h.B(), h.Div(rows...)) }
 
 // axisRow writes a few round times. Every second one gives way on a narrow page.
-func axisRow(w window) g.Node {
+func (p pen) axisRow(w window) g.Node {
 	const most = 6
 	steps := []time.Duration{5 * time.Second, 15 * time.Second, 30 * time.Second, time.Minute, 2 * time.Minute, 5 * time.Minute, 15 * time.Minute, 30 * time.Minute,
 		time.Hour, 3 * time.Hour, 6 * time.Hour, day, 7 * day, 30 * day, 365 * day}
@@ -255,10 +253,12 @@ func axisRow(w window) g.Node {
 		layout = "15:04"
 	}
 	var labels g.Group
-	for t := w.from.UTC().Truncate(step).Add(step); t.Before(w.to) && len(labels) < most; t = t.Add(step) {
+	_, seconds := p.say.Local(w.from).Zone()
+	offset := time.Duration(seconds) * time.Second
+	for t := p.say.Local(w.from).Add(offset).Truncate(step).Add(step - offset); t.Before(w.to) && len(labels) < most; t = t.Add(step) {
 		if x := w.x(t); x > 7 && x < 93 {
 			labels = append(labels, g.El("text", percentAt("x", x), g.Attr("y", "11"), g.Text(t.Format(layout))))
 		}
 	}
-	return ungrouped(row("axis", "UTC", labels))
+	return ungrouped(row("axis", p.say.Zone(w.from), labels))
 }

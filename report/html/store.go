@@ -56,7 +56,7 @@ func (p pen) storeFacts(s report.Store) g.Node {
 		p.fact("quota", g.Text(quota+" "), g.If(s.QuotaSource != "", g.Text("("+p.say.T(s.QuotaSource)+")"))),
 		p.fact("live keys", p.t("%d", s.Keys)), p.fact("revisions kept", p.t("%d", s.Revisions)),
 		p.fact("revision", p.t("%d", s.Revision), g.Text(" ("), p.t("compacted at %d", s.Compacted), g.Text(")")),
-		g.Iff(s.LastWrite != nil, func() g.Node { return p.fact("last write", stamp(*s.LastWrite)) }),
+		g.Iff(s.LastWrite != nil, func() g.Node { return p.fact("last write", p.stamp(*s.LastWrite)) }),
 		g.If(s.Version != "", p.fact("storage version", g.Text(s.Version))))
 }
 

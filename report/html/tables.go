@@ -41,7 +41,7 @@ func (p pen) inputs(in []report.Input) g.Node {
 	body := h.P(p.t("none"))
 	if len(in) > 0 {
 		body = t.of(g.Map(in, func(x report.Input) g.Node {
-			return h.Tr(h.Td(h.Class("told"), h.Code(g.Text(x.Path)), p.fingerprint(x)), td(p.format(x.Format)), td(x.Node), h.Td(stampAfter(x.CollectedAt)),
+			return h.Tr(h.Td(h.Class("told"), h.Code(g.Text(x.Path)), p.fingerprint(x)), td(p.format(x.Format)), td(x.Node), h.Td(p.stampAfter(x.CollectedAt)),
 				h.Td(p.word(x.State), g.If(x.Detail != "", g.Text(": "+x.Detail)), p.refused(x.Refused), p.notRead(x)),
 				h.Td(h.Code(h.Class("sha"), g.Text(x.SHA256))))
 		}))

@@ -6,7 +6,6 @@ import (
 	g "maragu.dev/gomponents"
 	h "maragu.dev/gomponents/html"
 
-	"coldplane/bundle"
 	"coldplane/report"
 )
 
@@ -30,7 +29,7 @@ func (p pen) timeline(v *view) g.Node {
 		}
 		picture = g.Group{h.Div(h.Class("zoom js"), g.Attr("hidden"), button("2", p.say.T("Zoom in")), button("0.5", p.say.T("Zoom out"))),
 			p.states(s, "whole", s.whole, len(s.lanes), p.series(s.series, s.whole, func(report.Series) bool { return true })),
-			g.If(s.series != nil, h.P(h.Class("note"), p.t("Times are UTC. The rows of a plot have the same scale. Logs hold only slow operations, so no bar means that none was logged.")))}
+			g.If(s.series != nil, h.P(h.Class("note"), p.t("The rows of a plot have the same scale. Logs hold only slow operations, so no bar means that none was logged.")))}
 	}
 	return p.fold("timeline", t.name, p.incidents(v.Report), picture, folded(g.Text(all), p.search(t.id), t.of(g.Map(events, p.event))))
 }
@@ -43,7 +42,7 @@ func (p pen) incidents(r *report.Report) g.Node {
 		})}
 	}
 	return h.Ul(g.Map(r.Incidents(), func(o report.Outage) g.Node {
-		return h.Li(stamp(o.From), g.Iff(o.To != nil, func() g.Node { return g.Text(" (" + p.say.Duration(report.Lasted(o.From, *o.To)) + ")") }), space, g.Text(o.Summary),
+		return h.Li(p.stamp(o.From), g.Iff(o.To != nil, func() g.Node { return g.Text(" (" + p.say.Duration(report.Lasted(o.From, *o.To)) + ")") }), space, g.Text(o.Summary),
 			g.Iff(o.Cause != nil, func() g.Node { return g.Text(" " + p.say.T("Cause: %s", o.Cause.Text)) }))
 	}))
 }
@@ -54,13 +53,13 @@ func (p pen) story(o *report.Outage) g.Node {
 		return nil
 	}
 	return p.part("story", p.say.T("What happened"), h.Ol(h.Class("story"), g.Map(o.Story, func(m report.Moment) g.Node {
-		return h.Li(h.Time(h.DateTime(m.Time.UTC().Format(time.RFC3339)), g.Text(sameDay(m.Time, o.From))), h.B(p.word(m.Part)), h.Span(nodeBefore(m.Node), g.Text(m.Text)))
+		return h.Li(h.Time(h.DateTime(m.Time.UTC().Format(time.RFC3339)), g.Text(p.sameDay(m.Time, o.From))), h.B(p.word(m.Part)), h.Span(nodeBefore(m.Node), g.Text(m.Text)))
 	})), g.If(len(o.Unknown) > 0, folded(p.t("What is not known"), h.Ul(g.Map(o.Unknown, func(s string) g.Node { return h.Li(g.Text(s)) })))))
 }
 
 func (p pen) event(e report.Event) g.Node {
 	return h.Tr(g.If(e.Kind != "", h.Class("ev-"+e.Kind)),
-		h.Td(h.Class("t"), g.Text(bundle.FormatTime(e.Time)), g.Iff(e.Until != nil, func() g.Node { return g.Text(" – " + bundle.FormatTime(*e.Until)) }), p.ownClock(e.NodeTime)),
+		h.Td(h.Class("t"), g.Text(p.say.Time(e.Time)), g.Iff(e.Until != nil, func() g.Node { return g.Text(" – " + p.say.Time(*e.Until)) }), p.ownClock(e.NodeTime)),
 		td(e.Node), td(e.Source), h.Td(h.Class("told"), g.Text(e.Text)), h.Td(h.Class("told"), p.source(e.Ref, e.Node)))
 }
 
@@ -69,5 +68,5 @@ func (p pen) ownClock(t *time.Time) g.Node {
 	if t == nil {
 		return nil
 	}
-	return g.Group{space, h.Strong(h.Class("own"), p.t("node clock: %s", bundle.FormatTime(*t)))}
+	return g.Group{space, h.Strong(h.Class("own"), p.t("node clock: %s", p.say.Time(*t)))}
 }

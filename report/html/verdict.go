@@ -28,16 +28,19 @@ func (p pen) verdict(v *view) g.Node {
 	lists := slices.DeleteFunc(slices.Clone(b.Sections), func(s brief.Section) bool {
 		return tree != nil && s.Heading == p.say.T("This also caused") || s.Heading == p.say.T("Possible causes")
 	})
+	audit := v.Plan != nil && b.Root == nil
 	return h.Header(h.ID("verdict"), h.Class(class),
 		h.H1(h.Span(h.Class("sev "+class), g.Text(b.Label)), space, g.Text(v.Title), g.If(b.Tag != "", g.Group{space, h.Span(h.Class("tag"), g.Text(b.Tag))})),
 		h.Ul(h.Class("status"), g.Map(b.Status, func(s string) g.Node { return h.Li(g.Text(s)) })),
 		g.If(b.Next != "", h.P(h.Class("summary first"), g.Text(b.Next))),
 		p.loss(v.Recovery),
 		g.Map(b.Warnings, func(s string) g.Node { return h.P(h.Class("note caveat"), g.Text(strings.TrimSuffix(s, " (-o wide)"))) }),
+		g.If(audit, p.lists(v, lists)),
 		p.overview(v),
 		h.Div(h.Class("two"), h.Div(p.story(brief.LastIncident(v.Report)), p.suspects(v.Report)), h.Div(p.chain(v, tree), p.candidates(v.Maybe))),
 		p.advice(v),
-		p.lists(v, lists),
+		g.If(!audit, p.lists(v, lists)),
+		g.Map(b.Hints, hint),
 		h.P(h.Class("note checks"), p.counts(v.Counts), g.Text(brief.Checks(v.Report, p.say))),
 		h.P(h.Class("note"), p.asOf(v.Report)),
 		g.If(v.Banner != "", h.P(h.Class("note"), g.Text(v.Banner))),
@@ -108,7 +111,7 @@ func (p pen) asOf(r *report.Report) g.Node {
 	if r.AsOf == nil {
 		return g.Group{p.t("Reference time: unknown (set it with --as-of)"), detail}
 	}
-	return g.Group{p.t("Reference time:"), stampAfter(r.AsOf), p.timeSource(r.AsOfSource), detail}
+	return g.Group{p.t("Reference time:"), p.stampAfter(r.AsOf), p.timeSource(r.AsOfSource), detail}
 }
 
 // timeSource says where a reference time comes from.
@@ -163,4 +166,8 @@ func firstSentence(f *findingView) string {
 		return report.Sentence(f.Message)
 	}
 	return f.Node + ": " + report.Sentence(f.Message)
+}
+
+func hint(s report.Step) g.Node {
+	return h.P(h.Class("note"), g.Text(s.Text+": "), h.Code(g.Text(s.Command)))
 }

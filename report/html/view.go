@@ -97,7 +97,7 @@ func newView(r *report.Report, o report.Options, say *words.Words) *view {
 		f := &v.List[i]
 		f.Explains, f.ExplainedBy = byRule(known(byID, f.Finding.Explains)), byRule(known(byID, f.Finding.ExplainedBy))
 	}
-	v.Upgrade, v.Since = newPlan(r.Plan, byID), newBaseline(r.Baseline, byID)
+	v.Upgrade, v.Since = newPlan(r.Plan), newBaseline(r.Baseline, byID)
 	for _, c := range r.Verdict.Candidates {
 		if f := byID[c.Finding]; f != nil {
 			v.Maybe = append(v.Maybe, candidateView{f, c.Decides})

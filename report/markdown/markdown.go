@@ -20,7 +20,7 @@ const maxInputs = 5
 
 // Write writes the report: what fits a ticket, and everything with Wide.
 func Write(w io.Writer, r *report.Report, o report.Options) error {
-	say := words.For(o.Lang)
+	say := words.For(o.Lang).In(o.Zone)
 	p := &printer{w: bufio.NewWriter(w), r: say.Report(r, o), o: o, say: say}
 	b := brief.Of(p.r, say)
 	p.brief(b)
@@ -71,9 +71,9 @@ func (p *printer) brief(b *brief.Brief) {
 		for _, c := range b.Citations(p.say) {
 			p.line("- %s", citation(c))
 		}
-		if b.Story != "" {
-			p.line("\n%s", prose(b.Story))
-		}
+	}
+	for _, h := range b.Hints {
+		p.line("\n%s: %s", prose(h.Text), Code(h.Command, 0))
 	}
 	p.suspects()
 	p.sections(b.Sections)

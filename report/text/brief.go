@@ -63,9 +63,6 @@ func (p *printer) brief(b *brief.Brief) {
 	if b.Root != nil || b.Past {
 		p.root(b)
 	}
-	if b.Story != "" {
-		p.para(2, "  ", b.Story)
-	}
 	p.suspects()
 	sections := b.Sections
 	if b.Caused && len(b.Steps) > 0 {
@@ -87,6 +84,7 @@ func (p *printer) brief(b *brief.Brief) {
 			p.para(0, "", path.Base(in.Path)+": "+brief.FingerprintLabel(in, p.say)+" "+in.Fingerprint)
 		}
 	}
+	p.hints(b.Hints)
 	p.para(0, "", b.Footer)
 }
 

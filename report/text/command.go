@@ -39,3 +39,15 @@ func (p *printer) diff(d string, indent int) {
 		p.line("%s# %s", safe(strings.Repeat(" ", indent)), safe(report.Visible(strings.TrimSuffix(l, "\n"), 0)))
 	}
 }
+
+// hints puts each command behind its text, or below it if the line would be wrapped.
+func (p *printer) hints(all []report.Step) {
+	for _, h := range all {
+		if line := h.Text + ": " + h.Command; columns.Width(line) <= p.o.Width {
+			p.line("%s", line)
+			continue
+		}
+		p.para(0, "", h.Text+":")
+		p.command(h.Command, 2)
+	}
+}

@@ -32,11 +32,11 @@ func (p *printer) finding(f *report.Finding) {
 		p.evidence(e)
 	}
 	if f == p.r.HeadlineFinding() && f.Grounds != "" {
-		p.para(4, "  ", brief.Grounds(f.Grounds, "", p.say))
+		p.para(4, "  ", p.say.Grounds(f.Grounds))
 	}
 	for _, l := range f.Links {
 		if cause := p.r.Find(l.Cause); cause != nil {
-			p.para(4, "  ", p.say.T("Caused by")+": "+cause.Rule+p.on(cause.Node)+". "+brief.Grounds(l.Grounds, l.Rule, p.say))
+			p.para(4, "  ", p.say.T("Caused by")+": "+cause.Rule+p.on(cause.Node)+". "+p.say.Grounds(l.Grounds))
 		}
 	}
 	label := p.s.bold(p.say.T("Fix"))

@@ -44,7 +44,7 @@ func (p *printer) texts() {
 		if t == nil {
 			return "·"
 		}
-		return t.UTC().Format("2006-01-02 15:04:05")
+		return p.say.Local(*t).Format("2006-01-02 15:04:05")
 	}
 	var rows [][]string
 	for _, t := range ts {

@@ -154,10 +154,10 @@ func (p *printer) seen(c *report.MatrixRow) string {
 	case c == nil:
 		return "·"
 	case c.State == report.LastSeen && c.Time != nil:
-		at, layout := c.Time.UTC(), "2006-01-02 15:04"
-		if p.r.AsOf != nil && at.Year() == p.r.AsOf.UTC().Year() {
+		at, layout := p.say.Local(*c.Time), "2006-01-02 15:04"
+		if p.r.AsOf != nil && at.Year() == p.say.Local(*p.r.AsOf).Year() {
 			layout = "01-02 15:04"
-			if at.YearDay() == p.r.AsOf.UTC().YearDay() {
+			if at.YearDay() == p.say.Local(*p.r.AsOf).YearDay() {
 				layout = "15:04:05"
 			}
 		}
@@ -254,21 +254,18 @@ func (p *printer) timeline() {
 	for _, e := range p.r.Timeline {
 		s := e.Text
 		if e.Until != nil {
-			s += " (" + p.say.T("until %s", clock(*e.Until, e.Time)) + ")"
+			s += " (" + p.say.T("until %s", p.clock(*e.Until, e.Time)) + ")"
 		}
 		if e.NodeTime != nil {
-			s += " (" + p.say.T("node clock: %s", clock(*e.NodeTime, e.Time)) + ")"
+			s += " (" + p.say.T("node clock: %s", p.clock(*e.NodeTime, e.Time)) + ")"
 		}
-		p.para(26, safe("  "+e.Time.UTC().Format("2006-01-02 15:04:05.0")+"  "), strings.TrimSpace(e.Node+" "+e.Source)+": "+s)
+		p.para(26, safe("  "+p.say.Local(e.Time).Format("2006-01-02 15:04:05.0")+"  "), strings.TrimSpace(e.Node+" "+e.Source)+": "+s)
 	}
 }
 
 // clock is a time beside another one: its date stands there when it is another day's.
-func clock(t, beside time.Time) string {
-	if t.UTC().Format(time.DateOnly) == beside.UTC().Format(time.DateOnly) {
-		return t.UTC().Format("15:04:05Z")
-	}
-	return bundle.FormatTime(t)
+func (p *printer) clock(t, beside time.Time) string {
+	return strings.TrimPrefix(p.say.Time(t), p.say.Local(beside).Format(time.DateOnly+" "))
 }
 
 // known is a number's text, or nothing: zero is not known, and no database has

@@ -42,6 +42,7 @@ func Close(w io.Writer, r *report.Report, o report.Options) error {
 // wide prints everything.
 func (p *printer) wide(b *brief.Brief) {
 	p.headline(b)
+	p.hints(b.Hints)
 	p.warnings(b)
 	p.chain()
 	p.candidates()
@@ -73,7 +74,7 @@ func newPrinter(w io.Writer, r *report.Report, o report.Options) *printer {
 		o.Width = 100
 	}
 	o.Width = max(o.Width, minWidth)
-	say := words.For(o.Lang)
+	say := words.For(o.Lang).In(o.Zone)
 	return &printer{w: bufio.NewWriter(w), o: o, s: style{o.Color}, r: say.Report(r, o), say: say}
 }
 

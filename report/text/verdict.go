@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"strings"
 
-	"coldplane/bundle"
 	"coldplane/report"
 	"coldplane/report/internal/brief"
 )
@@ -18,7 +17,7 @@ func (p *printer) chain() {
 	var draw func(n *brief.Node, lead, below string)
 	draw = func(n *brief.Node, lead, below string) {
 		f := n.Finding
-		p.para(cells.StringWidth(lead), safe(lead), f.Rule+p.on(f.Node)+": "+report.Sentence(f.Message)+" "+brief.Grounds(n.Link.Grounds, n.Link.Rule, p.say))
+		p.para(cells.StringWidth(lead), safe(lead), f.Rule+p.on(f.Node)+": "+report.Sentence(f.Message)+" "+p.say.Grounds(n.Link.Grounds))
 		if cells.StringWidth(below) > p.o.Width/3 {
 			below = strings.TrimSuffix(below, "   ")
 		}
@@ -63,7 +62,7 @@ func (p *printer) state() {
 		detail = ": " + p.r.AsOfDetail
 	}
 	if p.r.AsOf != nil {
-		p.para(4, "  ", p.say.T("Reference time: %s (%s)", bundle.FormatTime(*p.r.AsOf), p.say.T(p.r.AsOfSource))+detail)
+		p.para(4, "  ", p.say.T("Reference time: %s (%s)", p.say.Time(*p.r.AsOf), p.say.T(p.r.AsOfSource))+detail)
 	} else {
 		p.para(4, "  ", p.say.T("Reference time: unknown (set it with --as-of)")+detail)
 	}

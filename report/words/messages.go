@@ -11,6 +11,13 @@ import (
 // Report returns the report with its sentences in the language, as far as they
 // are translated. Evidence stays as it is. The report given is not changed.
 func (w *Words) Report(r *report.Report, o report.Options) *report.Report {
+	if r = w.translated(r, o); w.inUTC() {
+		return r
+	}
+	return r.MapTexts(w.localize)
+}
+
+func (w *Words) translated(r *report.Report, o report.Options) *report.Report {
 	if len(w.messages) == 0 {
 		return r
 	}

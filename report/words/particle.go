@@ -31,6 +31,7 @@ var particles = []particle{
 // withParticles replaces each double particle of a filled text by the form that the word
 // before it takes. It keeps both after a word whose reading is unknown.
 func withParticles(text string) string {
+	text = strings.ReplaceAll(text, "습니다지만", "지만") // a clause loses its ending before "but"
 	for _, p := range particles {
 		parts := strings.Split(text, p.both)
 		for i, before := range parts[:len(parts)-1] {

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"unicode"
 
-	"coldplane/bundle"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 
@@ -19,12 +19,12 @@ func (say *Words) First(summary string) (why, act string) {
 
 // Earlier says when an incident was that ended before the one at hand.
 func (say *Words) Earlier(in report.Incident) string {
-	return say.T("An earlier incident lasted from %s to %s.", bundle.FormatTime(in.From), bundle.FormatTime(in.To))
+	return say.T("An earlier incident lasted from %s to %s.", say.Time(in.From), say.Time(in.To))
 }
 
 // Incident says when an incident was.
 func (say *Words) Incident(in report.Incident) string {
-	from, to := bundle.FormatTime(in.From), bundle.FormatTime(in.To)
+	from, to := say.Time(in.From), say.Time(in.To)
 	if from == to {
 		return say.T("Incident at %s.", from)
 	}
@@ -41,3 +41,14 @@ func (w *Words) Speaks(steps []report.Step) bool {
 	}
 	return true
 }
+
+var grounds = map[report.Grounds]msg.Text{
+	report.GroundsNamed:       msg.Text("A program's own error names it."),
+	report.GroundsMeasured:    msg.Text("The system log or the cluster's own records show it."),
+	report.GroundsNecessary:   msg.Text("The component cannot work with this fault."),
+	report.GroundsElimination: msg.Text("No error names it. It is inferred from the other evidence."),
+	report.GroundsOnset:       msg.Text("No error names it. The failure began or ended with this change."),
+}
+
+// Grounds says how a cause is known; "" for a report that does not say.
+func (w *Words) Grounds(g report.Grounds) string { return w.Text(grounds[g]) }

@@ -14,6 +14,7 @@ import (
 	"maps"
 	"slices"
 	"sync"
+	"time"
 
 	"golang.org/x/text/language"
 	"golang.org/x/text/message"
@@ -64,6 +65,7 @@ type Words struct {
 	rules    map[string]ruleWords // by rule id
 	messages map[string]string    // by message ID
 	says     func() []saying
+	zone     *time.Location
 }
 
 // Languages returns the names For takes.
@@ -77,8 +79,10 @@ func For(lang string) *Words {
 	if lang == "ko" {
 		return korean()
 	}
-	return load(lang)
+	return english()
 }
+
+var english = sync.OnceValue(func() *Words { return load("en") })
 
 // korean is read once. Words do not change after that.
 var korean = sync.OnceValue(func() *Words { return load("ko") })

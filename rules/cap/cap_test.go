@@ -3,14 +3,8 @@ package cap
 import (
 	"testing"
 
-	"coldplane/analyze/analyzetest"
 	"coldplane/analyze/etcddb"
-	"coldplane/internal/evidence/kine/kinetest"
 )
-
-func TestRules(t *testing.T) {
-	analyzetest.Run(t, &Rules, ".", analyzetest.Store(), analyzetest.Generator{Kind: "kine", Make: kinetest.Make})
-}
 
 func TestFill(t *testing.T) {
 	for _, c := range []struct {

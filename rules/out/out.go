@@ -50,7 +50,7 @@ var _ = add("OUT104", "add-ons-fail", reason.DNSDown, analyze.Doc{
 }, component.DNS, component.Services)
 
 func add(id, name string, why report.Reason, doc analyze.Doc, about ...report.ComponentName) *analyze.Rule {
-	doc.Since = "v0.3"
+	doc.Since = "v0.4"
 	severities := []report.Severity{report.High}
 	if slices.Contains(about, component.DNS) {
 		severities = append(severities, report.Low) // it has never run

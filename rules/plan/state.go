@@ -99,7 +99,7 @@ func (p *planner) judge() {
 	case pl.Incident != "":
 		pl.State, lead = report.PlanBlocked, msg.Sentences(msg.Sprintf("Do not upgrade to %s during an incident.", to), msg.Plain(pl.Incident))
 	case len(pl.Blockers) > 0:
-		pl.State, lead = report.PlanBlocked, msg.Sprintf("The upgrade to %s is blocked by %s.", to, msg.List(p.rulesOf(pl.Blockers), 4))
+		pl.State, lead = report.PlanBlocked, msg.Sentences(msg.Sprintf("The upgrade to %s is blocked.", to), p.whyBlocked())
 	case gaps != "":
 		pl.State, lead = report.PlanUnknown, msg.Sprintf("The upgrade to %s could not be fully checked.", to)
 	case len(pl.Warnings) > 0:
@@ -113,6 +113,15 @@ func (p *planner) judge() {
 		current = msg.Sprintf("The control plane already runs %s.", pl.From)
 	}
 	pl.Summary = p.e.Render(msg.Sentences(lead, current, gaps, workloads, p.waived()))
+}
+
+// whyBlocked quotes the first blocker, and counts the others.
+func (p *planner) whyBlocked() msg.Text {
+	first := msg.Plain(report.Sentence(p.r.Find(p.plan.Blockers[0]).Message))
+	if more := len(p.plan.Blockers) - 1; more > 0 {
+		return msg.Sentences(first, msg.Count(more, "There is %d more blocker.", "There are %d more blockers."))
+	}
+	return first
 }
 
 // rulesOf returns the rules that have made some findings.

@@ -17,7 +17,7 @@ func TestState(t *testing.T) {
 	type change func(*planner)
 	finding := func(rule string, sev report.Severity) change {
 		return func(p *planner) {
-			p.r.Findings = append(p.r.Findings, report.Finding{ID: rule, Rule: rule, Severity: sev})
+			p.r.Findings = append(p.r.Findings, report.Finding{ID: rule, Rule: rule, Severity: sev, Message: "It is broken. Really."})
 		}
 	}
 	result := func(o report.Outcome, gaps ...report.Gap) change {
@@ -34,7 +34,7 @@ func TestState(t *testing.T) {
 		waive    = func(p *planner) { p.r.Findings, p.r.Suppressed = nil, p.r.Findings }
 	)
 	const (
-		blocked    = `The upgrade to T is blocked by [A-Z]{3}\d{3}\.`
+		blocked    = `The upgrade to T is blocked\. It is broken\.`
 		incomplete = `The upgrade to T could not be fully checked\. `
 		warned     = `The cluster can be upgraded to T, with warnings\.`
 		oneSkipped = `1 upgrade check was skipped: \w+\.`

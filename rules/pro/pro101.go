@@ -23,7 +23,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Fix: "Do the remaining steps on every node. Keep the old data, CA and keys until all nodes work.",
 		Links: []string{"https://kubernetes.io/docs/tasks/tls/manual-rotation-of-ca-certificates/", "https://etcd.io/docs/latest/op-guide/recovery/",
 			"https://kubernetes.io/docs/reference/setup-tools/kubeadm/kubeadm-reset/"},
-		Since: "v0.3",
+		Since: "v0.4",
 	},
 	Needs: []analyze.Need{procedure.Unfinished},
 	Run:   unfinished,

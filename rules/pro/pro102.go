@@ -27,7 +27,7 @@ var _ = Rules.Add(&analyze.Rule{
 			"A node that joins then looks for the first node's etcd on itself.",
 		Fix:   "Give every node its address on the shared network, with --apiserver-advertise-address.",
 		Links: []string{"https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/create-cluster-kubeadm/#network-setup"},
-		Since: "v0.3",
+		Since: "v0.4",
 	},
 	Uses: []analyze.Need{host.Interfaces, vip.Addresses},
 	Run:  sharedAddress,

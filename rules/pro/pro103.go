@@ -31,7 +31,7 @@ var _ = Rules.Add(&analyze.Rule{
 			"A task that was ignored, rescued or repeated with success does not count. A failed minikube start is reported too.",
 		Fix:   "Fix what the task's error names, and run the same playbook again.",
 		Links: []string{"https://docs.ansible.com/ansible/latest/playbook_guide/playbooks_error_handling.html"},
-		Since: "v0.3",
+		Since: "v0.4",
 	},
 	Wants: []analyze.Need{logs.OnNode},
 	Run:   failedTasks,

@@ -81,7 +81,9 @@ func handEdits(p *analyze.Pass) error {
 		f := editFinding(c, append(breaking, slices.DeleteFunc(edits, breaks)...), p.Target() != "")
 		if len(breaking) > 0 && p.Target() != "" {
 			f.Severity = report.Critical
-			f.Fix = slices.Insert(f.Fix, 0, look.Do(msg.Sprintf("Do not upgrade until kubeadm keeps %s.", breaking[0].Item)))
+			if breaking[0].Have == "" { // otherwise the first step says where to keep it
+				f.Fix = slices.Insert(f.Fix, 0, look.Do(msg.Sprintf("Change kubeadm-config or add a patch, so that the upgrade does not add %s.", breaking[0].Item)))
+			}
 		}
 		p.Report(f)
 	}

@@ -1,33 +1,12 @@
 package upg
 
 import (
-	"regexp"
-	"strconv"
 	"strings"
 	"testing"
 
-	"coldplane/analyze/etcdstore/storetest"
 	"coldplane/bundle"
 	"coldplane/internal/evidence/helm"
-	"coldplane/internal/evidence/helm/helmtest"
 )
-
-var releaseBlock = regexp.MustCompile(`(?ms)^release (\S+) (\S+) (\S+) (\d+) (\S+)\n(.*?)^end\n`)
-
-// withReleases is storetest.Make with one more block: "release KIND NAMESPACE NAME REVISION STATUS",
-// a manifest, and "end".
-func withReleases(files map[string][]byte) error {
-	for path, spec := range files {
-		if strings.HasSuffix(path, "!etcd") {
-			files[path] = releaseBlock.ReplaceAllFunc(spec, func(block []byte) []byte {
-				m := releaseBlock.FindStringSubmatch(string(block))
-				revision, _ := strconv.Atoi(m[4])
-				return []byte(helmtest.Object(m[1], m[2], m[3], revision, m[5], helmtest.JSON(m[6], "")))
-			})
-		}
-	}
-	return storetest.Make(files)
-}
 
 func TestSuccessor(t *testing.T) {
 	for _, c := range []struct {

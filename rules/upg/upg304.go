@@ -57,7 +57,7 @@ func kubeletSettings(p *analyze.Pass) error {
 		} else if usual, vital := vitalFields[c.Item]; vital && c.Have == "" && c.Want != usual {
 			f.Severity, f.Fix = report.Critical, append(f.Fix, look.Do(msg.Sprintf("Remove %s from the kubelet-config ConfigMap or the patch, or put it into effect on each drained node before the upgrade.", c.Item)))
 		} else if drift.LosesGuard(c) || vital && cmp.Or(c.Have, usual) != cmp.Or(c.Want, usual) {
-			f.Severity, f.Fix = report.Critical, append(f.Fix, look.Do(msg.Sprintf("Do not upgrade until kubeadm keeps %s.", c.Item)))
+			f.Severity, f.Fix = report.Critical, append(f.Fix, look.Do(msg.Sprintf("Before the upgrade, put this node's value of %s into the kubelet-config ConfigMap or a patch.", c.Item)))
 		} else if c.Have != "" && f.Severity == report.Low {
 			f.Severity = report.Medium
 		}

@@ -110,7 +110,7 @@ func restoreHostname(c *cluster, n *node, d defect.Renamed) *plan {
 	if c.hostname(n) != d.Is || shell.Object(d.Was) != d.Was || !c.isNode(d.Was) || c.isNode(d.Is) || c.settings(n, component.Kubelet).Last("hostname-override") != nil {
 		return nil
 	}
-	return &plan{title: msg.Sprintf("Name the host %s again", d.Was), actions: []action{setHostname{n, d.Was}}}
+	return &plan{title: msg.Sprintf("Rename the host back to %s", d.Was), actions: []action{setHostname{n, d.Was}}}
 }
 
 // mountDataDisk is for a single member. One of several that has started empty may have voted since.

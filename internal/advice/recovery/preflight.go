@@ -19,7 +19,7 @@ import (
 
 // programs are those that a node may lack. Each says how to get it, unless a package has its name.
 var programs = map[string]msg.Text{
-	"coldplane": msg.Text("coldplane is one file to copy to /usr/local/bin."),
+	"coldplane": msg.Text("If coldplane is missing, copy it to /usr/local/bin."),
 	"crictl":    msg.Text("crictl is in the package cri-tools."),
 	"etcdctl":   msg.Text("etcdctl is in etcd's release archive."),
 	"etcdutl":   msg.Text("etcdutl is in etcd's release archive."),
@@ -27,7 +27,7 @@ var programs = map[string]msg.Text{
 	"curl":      "", "kubeadm": "", "kubectl": "", "openssl": "",
 }
 
-var preflightText = msg.Text("Check the preconditions. This stops no process.")
+var preflightText = msg.Text("Check the preconditions. Nothing is stopped yet.")
 
 // frame puts a plan's steps behind a preflight check for each of their nodes. Those checks are
 // derived from the steps, so that no action can forget one.

@@ -145,7 +145,7 @@ var plain = [defect.Plains]steps{
 
 	defect.LeaseLost:             {{Text: "Check the API server and etcd at that time. The process exits on purpose when it cannot renew its lease."}},
 	defect.KubeletWaits:          {{Text: "Find out in the machine's log why what the kubelet waits for is not ready."}},
-	defect.TimeServerUnreachable: {{Text: "Allow UDP port 123 to the NTP servers, or name servers that the node can reach (machine.time.servers on Talos). etcd waits for the time too."}},
+	defect.TimeServerUnreachable: {{Text: "Allow UDP port 123 to the NTP servers, or configure ones that the node can reach (machine.time.servers on Talos). etcd does not start until the clock is synchronized."}},
 	defect.RuntimeExits:          {{Text: "Fix the cause of the error, then restart the service that starts the container runtime. Running containers are not affected."}},
 	defect.NeverStarted:          {look.Logs("Check that the kubelet is running, and read its last errors.", component.Kubelet)},
 	defect.Recovered:             {{Text: "No action is needed now. If it exits again, read the log of the run that failed."}},

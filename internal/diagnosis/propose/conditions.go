@@ -23,7 +23,7 @@ var conditions = []struct {
 	is     msg.Text
 	was    string // takes the component and the error
 }{
-	{[]syserr.Step{syserr.Exists}, true, msg.Text("A file is missing or unusable."), msg.Const("A file that %s needs was missing, or was no usable file: %s.")},
+	{[]syserr.Step{syserr.Exists}, true, msg.Text("A file is missing or unusable."), msg.Const("A file that %s needs was missing or unusable: %s.")},
 	{[]syserr.Step{syserr.Permission, syserr.Writable}, true, msg.Text("A file cannot be read or written."), msg.Const("A file that %s needs could not be read or written: %s.")},
 	{[]syserr.Step{syserr.Device}, false, msg.Text("A disk has I/O errors."), msg.Const("A file that %s needs could not be read or written: %s.")},
 	{[]syserr.Step{syserr.OpenFiles, syserr.Watches, syserr.Processes, syserr.Memory}, false, msg.Text("A limit is too low."), msg.Const("A limit was too low for %s: %s.")},

@@ -49,7 +49,7 @@ func (t outage) otherEnd(f observe.Failure) (l cause.Lead) {
 			return inferred(f.Server, msg.Sentences(text, msg.Sprintf("It listened at %s.", elsewhere)), f.Evidence, seen)
 		}
 	case t.repairs([]observe.Failure{f}) != nil:
-		text = msg.Sprintf("The load balancer or other address %s, which %s called, did not lead to %s: %s.", f.Server, t.Name(), provider.Name(), f.Gist())
+		text = msg.Sprintf("%s could not reach %s through %s, which may be a load balancer: %s.", t.Name(), provider.Name(), f.Server, f.Gist())
 	}
 	return inferred(f.Server, text, f.Evidence)
 }

@@ -1,6 +1,7 @@
 package propose
 
 import (
+	"path"
 	"slices"
 	"strings"
 
@@ -167,6 +168,10 @@ func (t outage) untilRepaired(r cause.Root) (out []cause.Lead) {
 		}
 	}
 	l.Text, l.Detail = msg.Sprintf("The failure of %s lasted until this change: %s.", who, msg.Join(texts, "; ")), msg.Sprintf("That ended with this change: %s.", msg.Join(texts, "; "))
+	if certs := slices.DeleteFunc(slices.Clone(l.Things), func(name string) bool { return path.Ext(name) != ".crt" }); len(certs) > 2 {
+		l.Text = msg.Sprintf("The failure of %s lasted until %d certificates were replaced, such as %s.", who, len(certs), certs[0])
+		l.Detail = msg.Sprintf("That ended when %d certificates were replaced, such as %s.", len(certs), certs[0])
+	}
 	if len(errs) > 0 {
 		l.Text, l.Evidence = msg.Sentences(l.Text, msg.Sprintf(`The error was "%s".`, errs[0].Gist())), append(published(errs[0].Evidence), l.Evidence...)
 	}

@@ -62,7 +62,7 @@ func (c *cluster) partialOutage(in state.Incident) msg.Text {
 	return msg.Sprintf("The API is down on %d of %d servers.", len(broken), max(len(servers), c.ControlPlaneNodes()))
 }
 
-// impact lists what was broken for more than a moment, or still is.
+// impact lists what was broken for more than a moment, or still is. An API that was down counts however briefly.
 func (c *cluster) impact(in state.Incident) []report.Impact {
 	const noticed = 10 * time.Second
 	out := []report.Impact{}
@@ -73,7 +73,7 @@ func (c *cluster) impact(in state.Incident) []report.Impact {
 				x.To = nil
 			}
 			ofAnother := slices.ContainsFunc(in.Nested, func(other state.Incident) bool { return other.Has(p.From) })
-			if x.To == nil || p.Length() >= noticed && !ofAnother {
+			if x.To == nil || (p.Length() >= noticed || x.State == report.SpanDown && x.Function == report.FunctionAPI) && !ofAnother {
 				out = append(out, x)
 			}
 		}

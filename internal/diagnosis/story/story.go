@@ -75,7 +75,8 @@ func (c *cluster) explanationOf(in state.Incident) *explanation {
 		}
 	}
 	return &explanation{report.Cause{Subject: cmp.Or(condition.At, report.Subject{Node: h.Node, Component: h.Component}), Text: c.engine.Render(text), Grounds: h.Grounds,
-		Evidence: state.Published(state.Cited(h.Evidence))}, []*cause.Lead{changed, condition}}
+		WithRepair: changed.Basis == cause.Repair && text != condition.Text,
+		Evidence:   state.Published(state.Cited(h.Evidence))}, []*cause.Lead{changed, condition}}
 }
 
 // concerns reports a change of what it names.

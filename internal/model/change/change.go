@@ -128,11 +128,11 @@ func Gaps(c *analyze.Ctx) (out []report.Gap) {
 	}
 	for _, n := range c.Set().Nodes {
 		if times, _ := FileTimes.Of(c, n); !times.Known {
-			add(bundle.KindFiles, n.Name, bundle.NotCollected, "Changes of files may be missing, because the input lacks the files or their modification times.")
+			add(bundle.KindFiles, n.Name, bundle.NotCollected, msg.Const("Changes of files may be missing, because the input lacks the files or their modification times."))
 		}
 	}
 	if _, err := objects.Cluster.Get(c); err != nil {
-		add(bundle.KindStore, "", bundle.ReasonOf(err), "Changes of objects may be missing, because the input has no readable etcd database.")
+		add(bundle.KindStore, "", bundle.ReasonOf(err), msg.Const("Changes of objects may be missing, because the input has no readable etcd database."))
 	}
 	return out
 }

@@ -30,6 +30,7 @@ func (b *Brief) withAlike(l *lister) {
 	}
 	if len(others) > 0 {
 		b.Title += " " + Plural(l.say, len(others), "%d more has expired.", "%d more have expired.")
-		b.Detail = strings.TrimSpace(b.Detail + " " + l.say.T("Also expired: %s (all: coldplane certs).", names(others, l.say)))
+		b.Detail = strings.TrimSpace(b.Detail + " " + l.say.T("Also expired: %s.", names(others, l.say)))
+		b.Hints = append(b.Hints, Hint(l.r, l.say.T("All certificates"), "certs"))
 	}
 }

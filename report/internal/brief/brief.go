@@ -34,16 +34,16 @@ type Brief struct {
 	Detail   string // what the title leaves out of its message
 	Evidence []report.Evidence
 	Heading  string // of Detail and Evidence
-	Story    string // where a past incident is told in full; may be ""
 	Steps    []report.Step
 	Avoid    []string
 
 	Sections []Section
-	Caused   bool     // the first section has the effects of Root
-	Warnings []string // about the input
-	Coverage string   // how many checks ran
-	Hidden   int      // findings that are not shown
-	Footer   string   // Coverage, and the flag that shows more
+	Caused   bool          // the first section has the effects of Root
+	Hints    []report.Step // other commands that say more
+	Warnings []string      // about the input
+	Coverage string        // how many checks ran
+	Hidden   int           // findings that are not shown
+	Footer   string        // Coverage, and the flag that shows more
 }
 
 // Of makes the brief of a report whose texts are already in the language of say.
@@ -81,12 +81,15 @@ func Of(r *report.Report, say *words.Words) *Brief {
 	quiet = quiet || b.Severity == ""
 	b.Status, b.Lists = status(r, say, quiet), impact(r, say)
 	if o := LastIncident(r); unresolved(o) && !b.Past {
-		b.Status = append(b.Status, say.T("Still failing: at %s, where its log ends", clock(r, *o.To, "15:04")))
+		b.Status = append(b.Status, say.T("Still failing: at %s, where its log ends", clock(r, say, *o.To, "15:04")))
 	} else if o != nil && o.To != nil && !b.Past {
-		b.Status = append(b.Status, say.T("Earlier incident: until %s (coldplane timeline --summary)", clock(r, *o.To, "15:04")))
+		b.Status = append(b.Status, say.T("Earlier incident: until %s", clock(r, say, *o.To, "15:04")))
 	}
-	if line := background(r, say); line != "" && quiet {
-		b.Status = append(b.Status, line)
+	if o := LastIncident(r); o != nil && o.To != nil {
+		b.Hints = append(b.Hints, Hint(r, say.T("The whole incident"), "timeline", "--summary"))
+	}
+	if quiet {
+		b.background(r, say)
 	}
 	if b.Root != nil {
 		l.listed[b.Root.ID] = true
@@ -100,7 +103,7 @@ func Of(r *report.Report, say *words.Words) *Brief {
 		}
 		l.section(say.T("This also caused"), bySeverity(r, caused), maxCaused)
 		l.effects, b.Caused = caused, len(l.sections) > 0
-		l.section(say.T("Contributing factors"), r.Verdict.Contributing, maxCaused)
+		l.section(say.T("Contributing factors"), bySeverity(r, r.Verdict.Contributing), maxCaused)
 	}
 	for _, s := range r.Verdict.SuspectFindings {
 		l.listed[s.Finding] = true
@@ -239,7 +242,9 @@ func (b *Brief) audit(r *report.Report, say *words.Words) {
 	}
 	for _, id := range slices.Concat(p.Blockers, bySeverity(r, p.Warnings)) {
 		if f := r.Find(id); f != nil {
-			b.Next = next(r, f, say)
+			if b.Next = next(r, f, say); len(p.Blockers) > 0 { // the title has it
+				b.Tag, b.Next = f.Rule, say.T("Next: %s", report.Sentence(r.FirstAction(f)))
+			}
 			return
 		}
 	}

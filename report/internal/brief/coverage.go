@@ -56,10 +56,8 @@ func warnings(r *report.Report, say *words.Words) (out []string) {
 		}
 		more += in.MoreNotRead
 	}
-	for _, g := range r.GapGroups() {
-		if text := Gap(&g, say); g.Unusable() && !slices.Contains(unusable, text) {
-			unusable = append(unusable, text)
-		}
+	for _, g := range distinctGaps(r) {
+		unusable = append(unusable, Gap(&g, say))
 	}
 	for _, text := range unusable[:min(len(unusable), maxWarnings)] {
 		out = append(out, say.T("Not fully read: %s", text))
@@ -74,6 +72,23 @@ func warnings(r *report.Report, say *words.Words) (out []string) {
 			text += " " + say.T("and %d more", more)
 		}
 		out = append(out, say.T("Not read: %s", text))
+	}
+	return out
+}
+
+// distinctGaps returns what was unusable, each once: every check of a damaged database has its own words for that,
+// and a check of the cluster repeats those of a node.
+func distinctGaps(r *report.Report) (out []report.GapGroup) {
+	all := r.GapGroups()
+	slices.SortStableFunc(all, func(a, b report.GapGroup) int { return min(len(b.Nodes), 1) - min(len(a.Nodes), 1) })
+	for _, g := range all {
+		repeats := func(told report.GapGroup) bool {
+			sameFile := told.Detail == g.Detail || g.Evidence == "etcd-db"
+			return told.Evidence == g.Evidence && told.Reason == g.Reason && sameFile && (len(g.Nodes) == 0 || slices.Equal(g.Nodes, told.Nodes))
+		}
+		if g.Unusable() && !slices.ContainsFunc(out, repeats) {
+			out = append(out, g)
+		}
 	}
 	return out
 }

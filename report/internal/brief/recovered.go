@@ -38,7 +38,7 @@ func (b *Brief) recovered(r *report.Report, say *words.Words) {
 	if o == nil || o.To == nil {
 		return
 	}
-	when := say.T("From %s to %s (%s).", strings.TrimSuffix(clock(r, o.From, time.TimeOnly), " UTC"), o.To.UTC().Format(time.TimeOnly+" UTC"), say.Duration(report.Lasted(o.From, *o.To)))
+	when := say.T("That lasted %s, from %s to %s.", say.Duration(report.Lasted(o.From, *o.To)), dated(r, say, o.From, time.TimeOnly), say.Local(*o.To).Format(time.TimeOnly)+" "+say.Zone(*o.To))
 	told := []string{o.Summary, when}
 	if o.EndedLater {
 		told = append(told, say.T("It may have ended later."))
@@ -66,11 +66,13 @@ func (b *Brief) recovered(r *report.Report, say *words.Words) {
 	default:
 		told, b.Root, b.Evidence = append(told, say.T("The cause was not found.")), nil, nil
 	}
-	if m := o.Repair(); m != nil && (o.Cause == nil || m.Evidence == nil || !strings.HasSuffix(o.Cause.Text, m.Evidence.Path+".")) { // unless the cause ends with it
-		told = append(told, say.T("Ended by: %s", located(m.Node, report.Sentence(m.Text))))
+	if m := o.Repair(); m != nil && !tells(o.Cause, m) {
+		told = append(told, say.T("The last change before the recovery (%s): %s.", cmp.Or(m.Node, say.T("cluster")), strings.TrimSuffix(report.Sentence(m.Text), ".")))
 	}
 	b.Past, b.Detail = true, strings.Join(told, " ")
-	if b.Story = say.T("More: %s", "coldplane timeline --summary --until "+o.To.UTC().Format(time.RFC3339)); o.Cause == nil {
-		b.Detail, b.Story = b.Detail+" "+b.Story, ""
-	}
+}
+
+// tells reports a cause whose text has the repair.
+func tells(c *report.Cause, repair *report.Moment) bool {
+	return c != nil && (c.WithRepair || repair.Evidence != nil && strings.HasSuffix(c.Text, repair.Evidence.Path+"."))
 }

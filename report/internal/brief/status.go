@@ -19,12 +19,12 @@ func status(r *report.Report, say *words.Words, well bool) []string {
 	v := r.Verdict
 	out := []string{say.T("Control plane: %s", say.T(v.Control))}
 	if in, ok := report.Fact[report.Incident](r, report.FactIncident); ok && in.To.After(in.From) && v.Claim != report.ClaimWillFail {
-		out = append(out, say.T("Since: %s (%s)", clock(r, in.From, time.TimeOnly), say.Say(bundle.FormatDuration(in.To.Sub(in.From)))))
+		out = append(out, say.T("Since: %s (%s)", clock(r, say, in.From, time.TimeOnly), say.Say(bundle.FormatDuration(in.To.Sub(in.From)))))
 		if edit := trigger(r, say, in.From); edit != "" {
 			out = append(out, edit)
 		}
 	} else if at := r.StateTime(); at != nil && !today(r, *at) {
-		out = append(out, say.T("As of: %s", clock(r, *at, "15:04")))
+		out = append(out, say.T("As of: %s", clock(r, say, *at, "15:04")))
 	}
 	if etcd := etcd(r, say, well); etcd != "" {
 		out = append(out, "etcd: "+etcd)
@@ -146,12 +146,17 @@ func today(r *report.Report, t time.Time) bool {
 	return r.AsOfSource == "now" && r.AsOf != nil && t.UTC().Format(time.DateOnly) == r.AsOf.UTC().Format(time.DateOnly)
 }
 
-// clock writes a time in UTC, with its date unless that is today.
-func clock(r *report.Report, t time.Time, layout string) string {
+// dated writes a time, with its date unless that is today.
+func dated(r *report.Report, say *words.Words, t time.Time, layout string) string {
 	if today(r, t) {
-		return t.UTC().Format(layout + " UTC")
+		return strings.TrimPrefix(say.Local(t).Format(time.DateOnly+" "+layout), say.Local(*r.AsOf).Format(time.DateOnly+" "))
 	}
-	return t.UTC().Format("2006-01-02 " + layout + " UTC")
+	return say.Local(t).Format(time.DateOnly + " " + layout)
+}
+
+// clock is dated with the zone.
+func clock(r *report.Report, say *words.Words, t time.Time, layout string) string {
+	return dated(r, say, t, layout) + " " + say.Zone(t)
 }
 
 // Plural says a number with the format that agrees with it.

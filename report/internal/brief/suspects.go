@@ -7,7 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"coldplane/bundle"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 	"coldplane/report/words"
@@ -54,7 +53,7 @@ func LeadsOf(r *report.Report, say *words.Words) []Leads {
 		if s.SecondsBefore > 0 {
 			when = say.T("%s before", say.Duration(seconds(s.SecondsBefore)))
 		}
-		changes = append(changes, Lead{bundle.FormatTime(s.Time) + " (" + when + ") " + located(s.Node, s.Text), s.Check})
+		changes = append(changes, Lead{say.Time(s.Time) + " (" + when + ") " + located(s.Node, s.Text), s.Check})
 	}
 	return slices.DeleteFunc([]Leads{
 		{"errors", say.T("New errors that go on"), errors},
@@ -107,15 +106,16 @@ func trigger(r *report.Report, say *words.Words, start time.Time) string {
 	return say.T("Edited: %s, just then", file)
 }
 
-// background quotes the first unexplained error, or else mentions those of other owners, in a cluster without an incident; "" if there are none.
-func background(r *report.Report, say *words.Words) string {
+// background quotes the first unexplained error, or else mentions those of other owners, in a cluster without an incident.
+func (b *Brief) background(r *report.Report, say *words.Words) {
 	worthALine := func(f report.Failure) bool {
 		const burst = 10 * time.Second
 		return f.Disposition == report.FailureShown && (!r.SeenWorking() || f.Last.Sub(f.First) > burst)
 	}
 	if i := slices.IndexFunc(r.Verdict.Failures, worthALine); i >= 0 {
 		f := r.Verdict.Failures[i]
-		return say.T("Unexplained error: %s", located(string(f.Component), Bounded(f.Text)))
+		b.Status = append(b.Status, say.T("Unexplained error: %s", located(string(f.Component), Bounded(f.Text))))
+		return
 	}
 	var programs []string
 	for _, e := range r.Verdict.Errors {
@@ -123,8 +123,7 @@ func background(r *report.Report, say *words.Words) string {
 			programs = append(programs, name)
 		}
 	}
-	if programs == nil || r.Verdict.Claim != "" {
-		return ""
+	if programs != nil && r.Verdict.Claim == "" {
+		b.Hints = append(b.Hints, Hint(r, say.T("Recent errors from %s", names(programs, say)), "logs", "--errors"))
 	}
-	return say.T("Recent errors from %s: coldplane logs --errors", names(programs, say))
 }

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"coldplane/report"
-	"coldplane/report/words"
 )
 
 // A Node is a finding of the causal chain, with what follows from it directly.
@@ -38,17 +37,4 @@ func Tree(r *report.Report) *Node {
 		return nil
 	}
 	return nodes[0]
-}
-
-// Grounds words how a link is known; "" for a report that does not say.
-func Grounds(grounds report.Grounds, rule string, say *words.Words) string {
-	text := map[report.Grounds]string{report.GroundsNamed: say.T("named in an error"), report.GroundsMeasured: say.T("measured"),
-		report.GroundsNecessary: say.T("necessary"), report.GroundsElimination: say.T("by elimination"), report.GroundsOnset: say.T("by onset")}[grounds]
-	switch {
-	case text == "":
-		return ""
-	case rule == "":
-		return say.T("Grounds: %s.", text)
-	}
-	return say.T("Grounds: %s (%s).", text, rule)
 }

@@ -38,7 +38,7 @@ func (d writer) verdict() *section {
 	if o := brief.LastIncident(d.Report); o != nil && o.To != nil {
 		s.add(d.clock(o.From)+"–"+d.clock(*o.To), prose(o.Summary))
 		if o.Cause != nil {
-			s.add(prose(o.Cause.Text), brief.Grounds(o.Cause.Grounds, "", d.say)+from(o.Cause.Evidence...))
+			s.add(prose(o.Cause.Text), d.say.Grounds(o.Cause.Grounds)+from(o.Cause.Evidence...))
 		}
 	}
 	for _, text := range b.Avoid {
@@ -64,7 +64,7 @@ func (d writer) finding(f *report.Finding) string {
 		doubt = d.say.T("Only their times link the change to the failure.")
 	}
 	label := f.Rule + ", " + d.say.T(string(f.Severity)) + ", " + d.say.T(string(f.Confidence))
-	return join(prose(f.Message), doubt, brief.Grounds(f.Grounds, "", d.say), "("+prose(label)+")") + from(f.Evidence...)
+	return join(prose(f.Message), doubt, d.say.Grounds(f.Grounds), "("+prose(label)+")") + from(f.Evidence...)
 }
 
 // otherFindings has the gravest first, and what several nodes have in common last.

@@ -1,4 +1,3 @@
-"For a colleague or an assistant: coldplane analyze INPUT -o digest": "동료나 어시스턴트에게 전달하려면: coldplane analyze INPUT -o digest"
 "Copy digest": "다이제스트 복사"
 "The case on a few pages, for a colleague or an assistant. It has names, addresses and logs.": "동료나 어시스턴트에게 전달할 몇 쪽 분량의 요약입니다. 이름, 주소, 로그가 들어 있습니다."
 "Read the digest": "다이제스트 읽기"

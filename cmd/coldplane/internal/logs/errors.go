@@ -12,8 +12,10 @@ import (
 	"coldplane/cmd/coldplane/internal/plaintext"
 	"coldplane/cmd/coldplane/internal/pseudonym"
 	"coldplane/internal/diagnosis/observe/rank"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 	"coldplane/report/columns"
+	language "coldplane/report/words"
 )
 
 // WriteErrors prints the first distinct errors that match, or all if most is 0, and returns notes for the user.
@@ -38,7 +40,7 @@ func (s *Set) WriteErrors(ctx context.Context, w io.Writer, q *Query, format str
 		notes = append(notes, fmt.Sprintf("more than %d distinct errors: %s of the rarest not counted. Use --since or --component", maxGroups, plaintext.Count(t.dropped, "entry")))
 	}
 	if most > 0 && len(rows) > most {
-		rows, notes = rows[:most], append(notes, fmt.Sprintf("showing %d of %d errors. For all, with the similar ones: -o wide", most, len(rows)))
+		rows, notes = rows[:most], append(notes, q.say(msg.Sprintf("showing %d of %d errors. For all, with the similar ones: -o wide", most, len(rows))))
 	}
 	out := s.newOutput(w, format, "LogErrors")
 	for i, r := range rows {
@@ -53,7 +55,7 @@ func (s *Set) WriteErrors(ctx context.Context, w io.Writer, q *Query, format str
 			b = appendJSON(nil, r)
 		} else {
 			if i == 0 || r.heading != rows[i-1].heading {
-				b = fmt.Appendf(b, "%s%s\n", strings.Repeat("\n", min(i, 1)), r.heading)
+				b = fmt.Appendf(b, "%s%s\n", strings.Repeat("\n", min(i, 1)), q.say(r.heading))
 			}
 			b = r.appendText(append(b, '\n'), "  ", format == "wide", q)
 		}
@@ -85,11 +87,11 @@ func (s *Set) tally(ctx context.Context, q *Query, chosen []*file) (*tally, erro
 	return t, err
 }
 
-var headings = [...]string{
-	rank.New:     "New errors, at the end of the logs or when a program exited",
-	rank.Back:    "Errors that passed earlier and now continue",
-	rank.Stopped: "New errors that have stopped",
-	rank.Known:   "Errors that good runs, starts or healthy nodes log too",
+var headings = [...]msg.Text{
+	rank.New:     msg.Text("New errors, at the end of the logs or when a program exited"),
+	rank.Back:    msg.Text("Errors that passed earlier and now continue"),
+	rank.Stopped: msg.Text("New errors that have stopped"),
+	rank.Known:   msg.Text("Errors that good runs, starts or healthy nodes log too"),
 }
 
 // An errorItem is a row as it is printed. Its message and place are those of its last entry.
@@ -106,7 +108,7 @@ type errorItem struct {
 	Place     string      `json:"place"`
 	Similar   []errorItem `json:"similar,omitempty"`
 
-	heading string // of its section in the text
+	heading msg.Text // of its section in the text
 }
 
 func (g *group) item(status rank.Status) errorItem {
@@ -129,8 +131,12 @@ func (it errorItem) appendText(b []byte, indent string, wide bool, q *Query) []b
 		text := indent + report.Visible(fmt.Sprintf(format, args...), 0)
 		b = append(append(b, columns.Hang(text, len(indent)+4, q.Width)...), '\n')
 	}
-	line("%s: %s", strings.TrimSuffix(it.Component+" on "+list(it.Nodes), " on "), it.Message)
-	line("  %s, %s%s  %s", it.Level, plaintext.Count(it.Count, "time"), during(it.First.In(zone), it.Last.In(zone)), it.Place)
+	who := it.Component
+	if nodes := list(it.Nodes); nodes != "" {
+		who = q.say(msg.Sprintf("%s on %s", who, nodes))
+	}
+	line("%s: %s", who, it.Message)
+	line("  %s, %s%s  %s", it.Level, q.say(msg.Count(it.Count, "%d time", "%d times")), q.say(during(it.First.In(zone), it.Last.In(zone))), it.Place)
 	var components []string
 	for _, s := range it.Similar {
 		if components = append(components, s.Component); wide {
@@ -138,18 +144,20 @@ func (it errorItem) appendText(b []byte, indent string, wide bool, q *Query) []b
 		}
 	}
 	if !wide && components != nil {
-		line("  and %s from %s", plaintext.Count(len(components), "similar error"), list(components))
+		line("  %s", q.say(msg.Count(len(components), "and %d similar error from %s", "and %d similar errors from %s", list(components))))
 	}
 	return b
 }
 
-func during(first, last time.Time) string {
+func during(first, last time.Time) msg.Text {
 	from, to := first.Format(time.DateTime), last.Format(time.DateTime)
 	switch {
 	case first.IsZero():
 		return ""
 	case from == to:
-		return ", " + from
+		return msg.Plain(", " + from)
 	}
-	return ", " + from + " to " + strings.TrimPrefix(to, first.Format(time.DateOnly+" "))
+	return msg.Sprintf(", %s to %s", from, strings.TrimPrefix(to, first.Format(time.DateOnly+" ")))
 }
+
+func (q *Query) say(t msg.Text) string { return language.For(q.Lang).Text(t) }

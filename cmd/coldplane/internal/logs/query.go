@@ -24,6 +24,7 @@ type Query struct {
 	Cited             []Citation
 	Since, Until      time.Time
 	Zone              *time.Location // of the times in text; nil is UTC
+	Lang              string         // of the list of errors in text
 	Width             int            // of the terminal, to which errors are wrapped; 0 for none
 	Context           int            // entries of the same file around each match
 

@@ -10,14 +10,6 @@ import (
 	"coldplane/report/markdown"
 )
 
-var grounds = map[report.Grounds]msg.Text{
-	report.GroundsNamed:       msg.Text("A program's own error names it."),
-	report.GroundsMeasured:    msg.Text("The system log or the cluster's own records show it."),
-	report.GroundsNecessary:   msg.Text("The component cannot work with this fault."),
-	report.GroundsElimination: msg.Text("No error names it. It is inferred from the other evidence."),
-	report.GroundsOnset:       msg.Text("No error names it. The failure began or ended with this change."),
-}
-
 // postMortem is the draft of one, in Markdown. It has no section that only people can fill.
 func (s *Story) postMortem() string {
 	var b strings.Builder
@@ -57,7 +49,7 @@ func (s *Story) postMortem() string {
 	if o.Cause == nil {
 		tell(msg.Sprintf("The cause was not found."))
 	} else {
-		line("%s", strings.TrimSpace(markdown.Prose(o.Cause.Text)+" "+s.say(grounds[o.Cause.Grounds])))
+		line("%s", strings.TrimSpace(markdown.Prose(o.Cause.Text)+" "+s.words().Grounds(o.Cause.Grounds)))
 		evidence = append(evidence, o.Cause.Evidence...)
 	}
 	if m := o.Repair(); m != nil {

@@ -85,7 +85,7 @@ func (s *Story) clock(t time.Time) string {
 	return strings.TrimPrefix(t.In(s.zone).Format(time.DateTime), s.told().From.In(s.zone).Format(time.DateOnly+" "))
 }
 
-func (s *Story) zoneName(t time.Time) string { return zoneName(t, s.zone) }
+func (s *Story) zoneName(t time.Time) string { return s.words().In(s.zone).Zone(t) }
 
 func (s *Story) during(from time.Time, to *time.Time) msg.Text {
 	start := from.In(s.zone).Format(time.DateTime)

@@ -11,6 +11,7 @@ import (
 
 	"coldplane/bundle"
 	"coldplane/cmd/coldplane/value"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 
@@ -32,6 +33,8 @@ type Timeline struct {
 	all     []report.Event // before filtering by time, node and component
 	changes bool
 	zone    *time.Location
+	lang    string
+	said    map[string]string // translations, by their English
 }
 
 // A Filter selects events. The zero Filter selects all.
@@ -131,7 +134,7 @@ func (t *Timeline) Caveats() (out []string) {
 		nodes[g.Detail] = append(nodes[g.Detail], g.Node)
 	}
 	for _, detail := range slices.Sorted(maps.Keys(nodes)) {
-		out = append(out, report.Visible(strings.TrimPrefix(strings.Join(nodes[detail], ", ")+": "+detail, ": "), 0))
+		out = append(out, report.Visible(strings.TrimPrefix(strings.Join(nodes[detail], ", ")+": "+t.translated(detail), ": "), 0))
 	}
 	return out
 }
@@ -183,13 +186,13 @@ func matcher(what string, wanted, present []string, key func(string) string) (fu
 
 // WhyEmpty explains a timeline without events.
 func (t *Timeline) WhyEmpty() string {
-	what, whole := "events", "timeline"
+	none, unmatched := msg.Text("No events found in the input."), msg.Const("No events match the filters. The full timeline is from %s to %s.")
 	if t.changes {
-		what, whole = "changes", "list"
+		none, unmatched = msg.Text("No changes found in the input."), msg.Const("No changes match the filters. The full list is from %s to %s.")
 	}
 	if len(t.all) == 0 {
-		return "No " + what + " found in the input."
+		return t.say(none)
 	}
 	last := slices.MaxFunc(t.all, func(a, b report.Event) int { return end(a).Compare(end(b)) })
-	return fmt.Sprintf("No %s match the filters. The full %s is from %s to %s.", what, whole, bundle.FormatTime(t.all[0].Time), bundle.FormatTime(end(last)))
+	return t.say(msg.Sprintf(unmatched, t.words().Time(t.all[0].Time), t.words().Time(end(last))))
 }

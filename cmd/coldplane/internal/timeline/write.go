@@ -12,6 +12,7 @@ import (
 
 	"coldplane/bundle/redact"
 	"coldplane/cmd/coldplane/internal/pseudonym"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 	"coldplane/report/columns"
 	"coldplane/report/csv"
@@ -49,21 +50,13 @@ func (t *Timeline) Write(w io.Writer, format string, width int) error {
 
 // rows are the events without repeats, with the onset marked among them.
 func (t *Timeline) rows() []report.Event {
-	rows := withoutRepeats(t.Events)
+	rows := t.withoutRepeats()
 	if t.Onset == nil {
 		return rows
 	}
 	onset := *t.Onset
-	onset.Text = ">>> " + onset.Text
+	onset.Text = ">>> " + t.translated(onset.Text)
 	return slices.Insert(rows, sort.Search(len(rows), func(i int) bool { return rows[i].Time.Unix() > onset.Time.Unix() }), onset)
-}
-
-// zoneName is the abbreviation of a zone at a time, or else its offset.
-func zoneName(t time.Time, zone *time.Location) string {
-	if name, _ := t.In(zone).Zone(); name != "" && !strings.ContainsAny(name, "+-") {
-		return name
-	}
-	return t.In(zone).Format("UTC-07:00")
 }
 
 // cells are an event's time, node, component and text.
@@ -71,12 +64,12 @@ func (t *Timeline) cells(e report.Event) [4]string {
 	const withZone = time.DateTime + "Z07:00"
 	text := string(redact.Display([]byte(e.Text)))
 	if e.Until != nil && e.Change != nil {
-		text += " (by " + e.Until.In(t.zone).Format(withZone) + ")"
+		text = t.say(msg.Sprintf("%s (by %s)", text, e.Until.In(t.zone).Format(withZone)))
 	} else if e.Until != nil && e.Until.Unix() != e.Time.Unix() {
-		text += " (until " + e.Until.In(t.zone).Format(withZone) + ")"
+		text = t.say(msg.Sprintf("%s (until %s)", text, e.Until.In(t.zone).Format(withZone)))
 	}
 	if e.NodeTime != nil {
-		text += " (node clock: " + e.NodeTime.In(t.zone).Format(withZone) + ")"
+		text = t.say(msg.Sprintf("%s (node clock: %s)", text, e.NodeTime.In(t.zone).Format(withZone)))
 	}
 	return [4]string{e.Time.In(t.zone).Format(time.DateTime), cmp.Or(e.Node, "-"), cmp.Or(string(e.Component), e.Source), text}
 }
@@ -86,7 +79,7 @@ const leastText = 56
 
 func (t *Timeline) text(w io.Writer, width int) error {
 	events := t.rows()
-	rows := [][4]string{{"TIME (" + zoneName(events[0].Time, t.zone) + ")", "NODE", "COMPONENT", "EVENT"}}
+	rows := [][4]string{{t.say(msg.Sprintf("TIME (%s)", t.words().Zone(events[0].Time))), t.say(msg.Text("NODE")), t.say(msg.Text("COMPONENT")), t.say(msg.Text("EVENT"))}}
 	nodes, components := len("NODE"), len("COMPONENT")
 	for _, e := range events {
 		row := t.cells(e)
@@ -97,7 +90,7 @@ func (t *Timeline) text(w io.Writer, width int) error {
 	}
 	const gaps = 3 * 2
 	if width > 0 && width-len(time.DateTime)-nodes-components-gaps < leastText {
-		return narrowText(w, rows[1:], zoneName(events[0].Time, t.zone), width)
+		return narrowText(w, rows[1:], t.words().Zone(events[0].Time), width)
 	}
 	table := columns.New(w, width)
 	for _, r := range rows {
@@ -123,7 +116,7 @@ func narrowText(w io.Writer, rows [][4]string, zone string, width int) error {
 func (t *Timeline) markdown(w io.Writer) error {
 	code := func(s string) string { return pipes.Replace(markdown.Code(s, 0)) }
 	b, rows := bufio.NewWriter(w), t.rows()
-	fmt.Fprintf(b, "| Time (%s) | Node | Component | Event |\n|---|---|---|---|\n", zoneName(rows[0].Time, t.zone))
+	fmt.Fprintf(b, "%s\n|---|---|---|---|\n", t.say(msg.Sprintf("| Time (%s) | Node | Component | Event |", t.words().Zone(rows[0].Time))))
 	for _, e := range rows {
 		c := t.cells(e)
 		fmt.Fprintf(b, "| %s | %s | %s | %s |\n", c[0], code(c[1]), code(c[2]), code(c[3]))

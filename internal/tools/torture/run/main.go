@@ -41,10 +41,11 @@ var programmes = []programme{
 	{pkg: "analyze/etcdstore", tests: "^TestDamage$"},
 	{pkg: "internal/evidence/kine", tests: "^TestDamage$"},
 	{pkg: "bundle/redact", tests: "^TestDamageLeaksNoSecret$"},
-	{pkg: "cmd/coldplane", tests: "^TestSlowHostileInputs$"},
+	{pkg: "cmd/coldplane/e2e", tests: "^TestSlowHostileInputs$"},
 	{pkg: "bundle/archive", tests: "^Test(FullDiskAtEveryWrite|DamageIsSeen)$"},
-	{pkg: "cmd/coldplane", tests: "^Test(SlowKilledCollections|SlowSmallDisk|WritesNothingElse)$"},
-	{pkg: "cmd/coldplane", tests: "^Test(SlowNoSecretAnywhere|SlowConfined|PolicyIsEnforced|Limits.*)$"},
+	{pkg: "cmd/coldplane/e2e", tests: "^Test(SlowKilledCollections|SlowSmallDisk|WritesNothingElse)$"},
+	{pkg: "cmd/coldplane/e2e", tests: "^Test(SlowNoSecretAnywhere|SlowConfined|PolicyIsEnforced)$"},
+	{pkg: "cmd/coldplane/internal/cli", tests: "^TestLimits"},
 	{pkg: "collect", tests: "^TestDeniedFiles$", nobody: true},
 }
 

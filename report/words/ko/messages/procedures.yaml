@@ -24,7 +24,7 @@
 "A snapshot was restored into %s": "스냅샷이 %s에 복원되었습니다"
 "etcd's manifest on %s still mounts %s": "%s의 etcd 매니페스트가 아직 %s을(를) 마운트합니다"
 "the manifest of %s on %s is still outside the kubelet's directory": "%[2]s의 %[1]s 매니페스트가 아직 kubelet 디렉터리 밖에 있습니다"
-"%s, but %s.": "%s만, %s."
+"%s, but %s.": "%s지만 %s."
 "on %s, %s": "%s에서 %s"
 "Also, %s.": "또한 %s."
 "%s and %s both advertise the address %s, so each reaches itself in place of the other.": "%s과(와) %s이(가) 모두 주소 %s을(를) advertise해 각자 상대가 아닌 자기 자신에게 연결합니다."

@@ -1,6 +1,6 @@
 "Restore the newest good snapshot into a new directory, because this is the only member.": "유일한 멤버이므로 최신의 정상 스냅샷을 새 디렉터리에 복원하십시오."
 "Run coldplane rescue on copies of all members' data directories if no member has usable data and no snapshot is newer. It writes a snapshot of all that can still be read.": "쓸 수 있는 데이터를 가진 멤버가 없고 더 새로운 스냅샷도 없으면 모든 멤버의 데이터 디렉터리 사본에 coldplane rescue를 실행하십시오. 아직 읽을 수 있는 모든 것을 스냅샷으로 만듭니다."
-"Rescue the data from the damaged etcd files on %s": "%s의 손상된 etcd 파일에서 데이터를 복구"
+"Rescue the data from the damaged etcd files on %s": "%s의 손상된 etcd 파일에서 데이터를 복구하십시오"
 "Writes that no member's files still hold are lost. An object may come back in an older version, or although it was deleted. The plan shows what is affected before it restores anything.": "어느 멤버의 파일에도 남아 있지 않은 쓰기는 사라집니다. 오브젝트가 이전 버전으로 돌아오거나 삭제된 오브젝트가 되살아날 수 있습니다. 계획은 복원하기 전에 영향을 받는 것을 보여 줍니다."
 "The plan keeps the controllers from deleting objects whose owners are lost.": "계획은 소유자가 사라진 오브젝트를 컨트롤러가 삭제하지 못하게 합니다."
 "every control plane node": "모든 컨트롤 플레인 노드"

@@ -183,7 +183,6 @@
 "Find out which file is right, and back up both.": "어느 파일이 올바른지 확인하고 둘 다 백업하십시오."
 "Copy the right file to the other nodes, and restart kube-apiserver on one node at a time.": "올바른 파일을 다른 노드에 복사하고 kube-apiserver를 노드 하나씩 재시작하십시오."
 "Copy the matching sa.key too. Then restart the pods whose tokens were signed with the other key.": "짝이 맞는 sa.key도 복사하십시오. 그런 다음 다른 키로 서명된 토큰을 가진 파드를 재시작하십시오."
-"Do not upgrade until kubeadm keeps %s.": "kubeadm이 %s 설정을 유지하게 하기 전에는 업그레이드하지 마십시오."
 "%s, so %s": "%s; 그 결과 %s"
 "Correct or remove %s. No release has this flag.": "%s을(를) 고치거나 삭제하십시오. 어느 릴리스에도 없는 플래그입니다."
 "and %d more": "외 %d개"

@@ -1,8 +1,8 @@
 # The verdict: its sentence, causes, what not to do, what to collect. %s is kept as it stands.
 "Root cause: %s": "근본 원인: %s"
 "It explains %d further findings of %d.": "이것으로 다른 발견 사항 %d건(전체 %d건 중)이 설명됩니다."
-"It explains %d further findings of %d, %d of them critical.": "이것으로 다른 발견 사항 %d건(전체 %d건 중)이 설명되며, 그중 %d건이 치명입니다."
-"It explains %d further finding of %d, %d of them critical.": "이것으로 다른 발견 사항 %d건(전체 %d건 중)이 설명되며, 그중 %d건이 치명입니다."
+"It explains %d further findings of %d, %d of them critical.": "이것으로 다른 발견 사항 %d건(전체 %d건 중)이 설명되며, 그중 %d건이 심각합니다."
+"It explains %d further finding of %d, %d of them critical.": "이것으로 다른 발견 사항 %d건(전체 %d건 중)이 설명되며, 그중 %d건이 심각합니다."
 "It explains %d further finding of %d.": "이것으로 다른 발견 사항 %d건(전체 %d건 중)이 설명됩니다."
 "%d findings contributed to it.": "발견 사항 %d건이 여기에 보탰습니다."
 "%d finding contributed to it.": "발견 사항 %d건이 여기에 보탰습니다."

@@ -27,7 +27,7 @@ const allClusters = msg.Text("All clusters")
 // HTML writes the summary as one self-contained page. It links the clusters' pages in
 // pagesDir, which is beside it, or nothing if that is "".
 func (s *Summary) HTML(w io.Writer, pagesDir string) error {
-	p := page{}
+	p := page{in: s.In}
 	if pagesDir != "" {
 		p.base = "./" + url.PathEscape(filepath.Base(pagesDir)) + "/"
 	}
@@ -51,7 +51,10 @@ func (s *Summary) HTML(w io.Writer, pagesDir string) error {
 }
 
 // A page draws the parts that link clusters.
-type page struct{ base string } // URL of the clusters' pages; "" if there are none
+type page struct {
+	base string // URL of the clusters' pages; "" if there are none
+	in   *Translation
+}
 
 func visible(s string) g.Node { return g.Text(plaintext.Cell(s)) }
 
@@ -121,7 +124,7 @@ func (p page) clusters(s *Summary) g.Node {
 		}
 		db, _ := known(c.Database)
 		return h.Tr(p.name(c), state(string(c.Status), c.Status.words()),
-			h.Td(h.Data("sort", strconv.Itoa(-c.Worst.Rank())), g.If(c.Worst != "", badge(c.Worst, strings.ToUpper(string(c.Worst))))),
+			h.Td(h.Data("sort", strconv.Itoa(-c.Worst.Rank())), g.If(c.Worst != "", badge(c.Worst, p.in.label(string(c.Worst))))),
 			state(string(c.Upgrade.State), c.Upgrade.label()),
 			value(expires), value(used(c.Database), h.Data("sort", fmt.Sprintf("%.4f", db.percent()))),
 			value(strings.Join(c.Kubernetes, ", ")), value(strings.Join(c.Etcd, ", ")), value(asOf))

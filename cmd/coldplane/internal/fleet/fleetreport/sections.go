@@ -42,9 +42,9 @@ func (s *Summary) title() (label string, severity report.Severity, text string) 
 	text = s.In.say(msg.Count(len(s.Clusters), "%d cluster: %s", "%d clusters: %s", msg.Join(counts, ", ")))
 	switch worst := s.Worst(); {
 	case worst.AtLeast(report.High):
-		return strings.ToUpper(string(worst)), worst, text
+		return s.In.label(string(worst)), worst, text
 	case s.Incomplete(true):
-		return "INCOMPLETE", report.Medium, text
+		return s.In.label("incomplete"), report.Medium, text
 	}
 	return "OK", "", text
 }
@@ -227,10 +227,10 @@ func (s *Summary) findings() section {
 		text := tagged(s.In.quote(f.Title), f.Rule)
 		for _, lower := range report.Severities() {
 			if n := f.BySeverity[lower]; n > 0 && lower != f.Severity {
-				text += fmt.Sprintf(", and %s in %d more", lower, n)
+				text = s.In.say(msg.Sprintf("%s, and %s in %d more", text, s.In.words().T(string(lower)), n))
 			}
 		}
-		x.rows = append(x.rows, row{severity: f.Severity, cells: []string{strings.ToUpper(string(f.Severity)), plaintext.Count(f.BySeverity[f.Severity], "cluster"), text}})
+		x.rows = append(x.rows, row{severity: f.Severity, cells: []string{s.In.label(string(f.Severity)), s.In.say(msg.Count(f.BySeverity[f.Severity], "%d cluster", "%d clusters")), text}})
 	}
 	return x
 }

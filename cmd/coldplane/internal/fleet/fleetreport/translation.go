@@ -1,6 +1,8 @@
 package fleetreport
 
 import (
+	"strings"
+
 	"coldplane/cmd/coldplane/internal/fleet"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -53,3 +55,6 @@ func (t *Translation) quote(english string) string {
 	}
 	return t.say(msg.Plain(english))
 }
+
+// label says a severity or a result as the report of a cluster does.
+func (t *Translation) label(word string) string { return strings.ToUpper(t.words().T(word)) }

@@ -1,0 +1,45 @@
+package bench
+
+import (
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"coldplane/cmd/coldplane/internal/clitest"
+)
+
+func analyze(t *testing.B, name string, args ...string) *peer {
+	return &peer{name: strings.TrimSpace("coldplane analyze " + name), args: append([]string{clitest.Program(t), "analyze", "-q", "--fail-on", "none"}, args...)}
+}
+
+func BenchmarkDatabase(t *testing.B) {
+	etcdutl := clitest.PeerTool(t, "etcdutl", "go.etcd.io/etcd/etcdutl/v3")
+	for _, shape := range shapes("256MiB", "valid", "key-dense", "2GiB") {
+		t.Run(filepath.Base(shape), func(t *testing.B) {
+			db := peerFile(t, shape)
+			timePeers(t, db, &peer{name: "etcdutl snapshot status", args: []string{etcdutl, "snapshot", "status", db}}, analyze(t, "", db),
+				&peer{name: "with --second-opinion on", args: analyze(t, "", "--second-opinion", "on", db).args},
+				&peer{name: "etcd top", args: []string{clitest.Program(t), "etcd", "top", "-q", db}})
+		})
+	}
+}
+
+func BenchmarkDemo(t *testing.B) { timePeers(t, demo, analyze(t, "", demo)) }
+
+func BenchmarkOutage(t *testing.B) {
+	logs := logBundle(t, 256)
+	timePeers(t, logs, analyze(t, "", logs))
+}
+
+func BenchmarkNodes(t *testing.B) {
+	db := peerFile(t, "node")
+	timePeers(t, db, analyze(t, "of 3 nodes", peerNodes(t, db, 3)), analyze(t, "of 30 nodes", peerNodes(t, db, 30)))
+}
+
+func BenchmarkDigest(t *testing.B) {
+	timeInTurn(t, "demo", []*peer{analyze(t, "", demo), analyze(t, "-o digest", demo, "-o", "digest")})
+}
+
+func BenchmarkSmall(t *testing.B) {
+	timePeers(t, incident, &peer{name: "coldplane version", args: []string{clitest.Program(t), "version"}}, analyze(t, "of one root", incident+"/nodes/cp2"))
+}

@@ -1,0 +1,53 @@
+package e2e
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"coldplane/analyze/etcdstore/storetest"
+	"coldplane/internal/tools/testenv"
+)
+
+func TestVerifyPrintsARollBack(t *testing.T) {
+	dir := t.TempDir()
+	snapshot := filepath.Join(dir, "rollback.db")
+	if err := storetest.Write(snapshot, "trailer\nput /registry/namespaces/shop x\n"); err != nil {
+		t.Fatal(err)
+	}
+	var nodes []string
+	for _, name := range []string{"cp1", "cp2", "cp3"} {
+		root := filepath.Join(dir, name)
+		if err := os.Mkdir(root, 0o700); err != nil {
+			t.Fatal(err)
+		}
+		if out, err := exec.CommandContext(t.Context(), "tar", "-C", root, "--exclude", "coldplane", "-xf", "../../../testdata/corpus/untouched-three/"+name+".tar.zst").CombinedOutput(); err != nil {
+			testenv.Missing(t, "needs tar with zstd: %s", out)
+		}
+		nodes = append(nodes, root)
+	}
+	expect := func(cluster []string, wantCode int, want string) {
+		t.Helper()
+		code, out, errs := command(t, "verify", snapshot, "--cluster", strings.Join(cluster, ","))
+		if code != wantCode || !regexp.MustCompile("(?s)"+want).MatchString(out+errs) {
+			t.Errorf("want exit %d and %q, got %d:\n%s%s", wantCode, want, code, out, errs)
+		}
+	}
+	list := func(node string) {
+		t.Helper()
+		listed := `[{"path":"` + snapshot + `","size":8224,"modTime":"2026-05-03T00:00:00Z","sealed":true}]`
+		if err := os.WriteFile(filepath.Join(node, "host/backups.json"), []byte(listed), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+
+	expect(nodes, exitUsage, "no bundle lists")
+	list(nodes[1])
+	expect(nodes, 0, `Warning: Every change.*# 3\. On cp3: Check the preconditions.*# 4\. On cp2: Restore .*snapshot restore \S+/rollback\.db .*--bump-revision.*On cp1: Stop.*member add cp1 .*member add cp3 `)
+	expect(nodes[:2], exitUsage, "needs the bundles of cp3")
+	list(nodes[0])
+	expect(nodes, exitUsage, "cp1 and cp2 both have")
+}
