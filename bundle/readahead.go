@@ -1,11 +1,16 @@
 package bundle
 
-import "io"
+import (
+	"io"
+	"sync"
+)
 
 const (
 	aheadChunks = 8
 	aheadBytes  = 256 << 10 // of a chunk
 )
+
+var chunks = sync.Pool{New: func() any { return new([aheadBytes]byte) }}
 
 // A readAhead reads a stream in a goroutine of its own, a few chunks before they are asked for.
 type readAhead struct {
@@ -27,7 +32,7 @@ func (a *readAhead) fill(r io.Reader) {
 	defer close(a.filled)
 	for b := range a.free {
 		if b = b[:0]; b == nil {
-			b = make([]byte, 0, aheadBytes)
+			b = chunks.Get().(*[aheadBytes]byte)[:0]
 		}
 		for len(b) < cap(b) && a.err == nil { // io.ReadFull would report every end as a truncation
 			var n int
@@ -61,5 +66,10 @@ func (a *readAhead) Read(p []byte) (int, error) {
 func (a *readAhead) stop() {
 	close(a.free)
 	for range a.filled {
+	}
+	for b := range a.free {
+		if b != nil {
+			chunks.Put((*[aheadBytes]byte)(b[:aheadBytes]))
+		}
 	}
 }

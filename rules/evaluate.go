@@ -30,6 +30,8 @@ type Options struct {
 	Waivers []Waiver
 	// CaseFile adds what a digest needs, if the set is Redacted.
 	CaseFile bool
+	// NoContext leaves out the lines around the evidence, whose redaction is a good part of an analysis.
+	NoContext bool
 }
 
 // Evaluate asks the rules over a set and settles the whole report. Only a
@@ -174,7 +176,9 @@ func (a *analysis) decide(explain cause.Explainer) {
 // the evidence, and the messages that were rendered. Last, it masks the secrets that the report quotes.
 func (a *analysis) finish() {
 	listNotRead(a.engine.Set(), a.report)
-	addContext(a.engine, a.report)
+	if !a.options.NoContext {
+		addContext(a.engine, a.report)
+	}
 	if a.options.CaseFile && a.engine.Set().Redacted() {
 		a.report.Facts[report.FactCaseFile] = casefile.Of(a.engine, a.report)
 	}

@@ -187,7 +187,11 @@ func (n *Node) Reporting(by signature.Emitter, r report.Reason) []At {
 }
 
 func hitsOf(found []Found) []At {
-	var out []At
+	total := 0
+	for _, f := range found {
+		total += len(f.Stat.Hits)
+	}
+	out := slices.Grow([]At(nil), total)
 	for _, f := range found {
 		for _, h := range f.Stat.Hits {
 			out = append(out, At{f.Stream, f.Stat, h})

@@ -14,6 +14,10 @@ import (
 	"coldplane/internal/evidence/masked"
 )
 
+// maxDetailed is how many mirror pods of a node keep the line of each field, which takes ten times their size.
+// Evidence about the others points at their first line.
+const maxDetailed = 32
+
 // mirrored makes a node's static pods from its exported mirror pods; nil when there are none.
 func mirrored(c *analyze.Ctx) *Dir {
 	n, export := c.Node(), c.Set().Export()
@@ -32,6 +36,9 @@ func mirrored(c *analyze.Ctx) *Dir {
 		p := &Pod{entry: e, mirror: true}
 		if e.Doc, err = yamlfile.Part(ref, slices.Clone(text)); err != nil || e.Doc.Decode(&p.Pod) != nil || len(p.Spec.Containers) == 0 {
 			return true
+		}
+		if p.ManagedFields = nil; len(d.Entries) >= maxDetailed {
+			e.Doc, _ = yamlfile.Part(ref, []byte("kind: Pod")) // it is valid
 		}
 		p.Name = strings.TrimSuffix(p.Name, "-"+p.Spec.NodeName)
 		file.Origin = path.Join(d.Path, path.Base(p.Name)+".yaml")

@@ -2,6 +2,7 @@ package redact
 
 import (
 	"bytes"
+	"encoding/binary"
 
 	"coldplane/internal/text/lazyregexp"
 )
@@ -10,7 +11,7 @@ import (
 // list of JSON, an audit record or the URL of an exec, and as colours around a name.
 var (
 	spacers     = lazyregexp.New(`\\*", ?\\*"(?:[\w.-]+\\*":)?|', u?'(?:[\w.-]+':)?|\\*" a[0-9]+=\\*"|(?:[?&]|\\+u0026)command=|\x1b\[[0-9;]*m`)
-	spacerSigns = [][]byte{[]byte(`"-`), []byte("'-"), []byte("=-"), []byte("\x1b["), []byte("cmd"), []byte("ommand"), []byte(`" a1=`)}
+	spacerSigns = []string{`"-`, "'-", "=-", "\x1b[", "cmd", "ommand", `" a1=`}
 )
 
 // respaced looks once more at lines with spacers, as they read with blanks in their place:
@@ -18,7 +19,7 @@ var (
 func respaced(b []byte, yield func(start, end int, name string)) {
 	for _, sign := range spacerSigns {
 		for off := 0; ; {
-			i := bytes.Index(b[off:], sign)
+			i := index(b[off:], sign)
 			if i < 0 {
 				break
 			}
@@ -51,4 +52,24 @@ func withBlanks(line []byte) (text []byte, places []int) {
 	}
 	keep(len(line))
 	return text, append(places, at)
+}
+
+// index is bytes.Index for a short text whose first byte is common, at each of which that would stop. This compares
+// the first byte and the last at eight places at once.
+func index(b []byte, text string) int {
+	const ones = 0x0101010101010101
+	if text[0] == '\'' || text[0] == '\x1b' {
+		return bytes.Index(b, []byte(text))
+	}
+	first, last, i := ones*uint64(text[0]), ones*uint64(text[len(text)-1]), 0
+	for ; i+8+len(text) <= len(b); i += 8 {
+		differs := (binary.LittleEndian.Uint64(b[i:]) ^ first) | (binary.LittleEndian.Uint64(b[i+len(text)-1:]) ^ last)
+		if (differs-ones)&^differs&(ones<<7) != 0 && bytes.Contains(b[i:i+7+len(text)], []byte(text)) {
+			break
+		}
+	}
+	if at := bytes.Index(b[i:], []byte(text)); at >= 0 {
+		return i + at
+	}
+	return -1
 }

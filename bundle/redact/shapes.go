@@ -244,12 +244,17 @@ func BeginsKey(b []byte) bool {
 // runs finds long unbroken runs of base64 or of lower-case letters and digits that
 // look random. Digests and ids in hexadecimal are not secrets.
 func runs(b []byte, yield func(start, end int, name string)) {
-	for i := 0; i < len(b); {
-		if !runByte(b[i]) {
-			i++
+	const shortest = 21
+	for i := 0; i+shortest <= len(b); {
+		// No such run begins before the last other byte among the next ones.
+		start := i + shortest
+		for start > i && runByte(b[start-1]) {
+			start--
+		}
+		if start > i {
+			i = start
 			continue
 		}
-		start := i
 		for i < len(b) && runByte(b[i]) {
 			i++
 		}
@@ -259,7 +264,6 @@ func runs(b []byte, yield func(start, end int, name string)) {
 		}
 		r := b[start:i]
 		switch {
-		case len(r) < 21:
 		case len(r) > 2*sha512.Size && isHex(r): // longer than any digest
 			yield(start, i, "byte-dump")
 		case (looksRandom(r) || (len(r) >= 32 || pad > i) && looksEncoded(r, b[i:])) && !certificate(r):
@@ -271,9 +275,14 @@ func runs(b []byte, yield func(start, end int, name string)) {
 	}
 }
 
-func runByte(c byte) bool {
-	return c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c >= '0' && c <= '9' || c == '+' || c == '/' || c == '_' || c == '-'
-}
+func runByte(c byte) bool { return runBytes[c] }
+
+var runBytes = func() (t [256]bool) {
+	for c := range t {
+		t[c] = c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c >= '0' && c <= '9' || c == '+' || c == '/' || c == '_' || c == '-'
+	}
+	return t
+}()
 
 // words finds random words of lower-case letters and digits inside a run.
 func words(r []byte, off int, yield func(start, end int, name string)) {

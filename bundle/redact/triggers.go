@@ -22,7 +22,8 @@ type triggerIndex struct {
 	has   [1 << 16]bool   // pairs that have a list
 	list  [1 << 16]uint16 // of a pair, in lists
 	lists [][]trigger
-	short []trigger // of fewer than three bytes
+	near  [1 << 16]uint8 // 1 at the hashOf each such pair with the bytes on both sides of it
+	short []trigger      // of fewer than three bytes
 }
 
 // A call is a place where a trigger stands, and the shapes it calls.
@@ -71,6 +72,9 @@ func rarest(text string, odd int) int {
 		for rank < len(commonPairs) && !strings.EqualFold(commonPairs[rank:rank+2], text[at:at+2]) {
 			rank += 2
 		}
+		if at == 0 || at+2 == len(text) {
+			rank /= 16 // one with both its neighbours rules out more
+		}
 		if rank > most {
 			best, most = at, rank
 		}
@@ -78,7 +82,15 @@ func rarest(text string, odd int) int {
 	return best
 }
 
+// hashOf takes four bytes, and ignores their case.
+func hashOf(four uint32) uint16 { return uint16((four | 0x20202020) * 0x9e3779b1 >> 16) }
+
 func (x *triggerIndex) add(t trigger) {
+	padded := []byte(" " + t.text + " ") // of three bytes or more, a pair lacks one neighbour at most
+	for c := range 256 {
+		padded[0], padded[len(padded)-1] = byte(c), byte(c)
+		x.near[hashOf(binary.LittleEndian.Uint32(padded[t.at:]))] = 1
+	}
 	first, second := t.text[t.at], t.text[t.at+1]
 	if t.cased {
 		x.addPair(uint16(first)|uint16(second)<<8, t)
@@ -123,11 +135,15 @@ func (x *triggerIndex) in(b []byte) (m uint64, calls []call) {
 			m |= t.shapes
 		}
 	}
-	i := 0
-	for ; i+8 <= len(b); i += 8 {
-		w := binary.LittleEndian.Uint64(b[i:])
-		if x.has[uint16(w)] || x.has[uint16(w>>16)] || x.has[uint16(w>>32)] || x.has[uint16(w>>48)] {
-			for j := i; j < i+8; j += 2 {
+	i := 2
+	if len(b) >= i {
+		calls = x.at(b, 0, calls)
+	}
+	for ; i+7 <= len(b); i += 6 {
+		w := binary.LittleEndian.Uint64(b[i-1:])
+		hits := x.near[hashOf(uint32(w))] | x.near[hashOf(uint32(w>>16))]<<1 | x.near[hashOf(uint32(w>>32))]<<2
+		for j := i; hits != 0; j, hits = j+2, hits>>1 {
+			if hits&1 != 0 {
 				calls = x.at(b, j, calls)
 			}
 		}

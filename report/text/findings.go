@@ -36,7 +36,7 @@ func (p *printer) finding(f *report.Finding) {
 	}
 	for _, l := range f.Links {
 		if cause := p.r.Find(l.Cause); cause != nil {
-			p.para(4, "  ", p.say.T("Caused by")+": "+cause.Rule+p.on(cause.Node)+". "+p.say.Grounds(l.Grounds))
+			p.para(4, "  ", p.say.T("Caused by")+": "+cause.Rule+p.on(cause.Node)+". "+brief.Link(l.Grounds, p.say))
 		}
 	}
 	label := p.s.bold(p.say.T("Fix"))

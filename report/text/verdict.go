@@ -17,7 +17,7 @@ func (p *printer) chain() {
 	var draw func(n *brief.Node, lead, below string)
 	draw = func(n *brief.Node, lead, below string) {
 		f := n.Finding
-		p.para(cells.StringWidth(lead), safe(lead), f.Rule+p.on(f.Node)+": "+report.Sentence(f.Message)+" "+p.say.Grounds(n.Link.Grounds))
+		p.para(cells.StringWidth(lead), safe(lead), f.Rule+p.on(f.Node)+": "+report.Sentence(f.Message)+" "+n.Grounds(p.say))
 		if cells.StringWidth(below) > p.o.Width/3 {
 			below = strings.TrimSuffix(below, "   ")
 		}

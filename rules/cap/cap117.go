@@ -47,14 +47,14 @@ var deleteSuperseded = report.Step{Text: "Delete the superseded and deleted rows
 // kineCompaction asks the log and the database. A compaction that fails twice in a row has stalled, and
 // is an incident once queries are slow.
 func kineCompaction(p *analyze.Pass) error {
-	lines, err := said.Lines(p.Rule().ID, "failing")
-	if err != nil {
-		return err
-	}
 	for _, n := range p.All() {
 		l, err := logs.OnNode.Try(p, n)
 		if err != nil {
 			continue
+		}
+		lines, err := said.Lines(p.Rule().ID, "failing")
+		if err != nil {
+			return err
 		}
 		for _, failing := range lines {
 			failing.Fix = offline(deleteSuperseded, report.Step{Text: "Run VACUUM. This needs free disk space of twice the data that remains."})

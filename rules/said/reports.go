@@ -10,6 +10,7 @@ import (
 	"coldplane/analyze"
 	"coldplane/analyze/logs"
 	"coldplane/analyze/logs/signature"
+	"coldplane/bundle"
 	"coldplane/internal/advice/look"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -37,6 +38,9 @@ func Doubted(conditions ...Condition) *analyze.Fallback { return fallback("", tr
 
 func fallback(name string, doubted bool, conditions []Condition) *analyze.Fallback {
 	return &analyze.Fallback{Needs: []analyze.Need{logs.OnNode}, Always: true, Run: func(p *analyze.Pass) error {
+		if !hasLogs(p) {
+			return nil
+		}
 		lines, err := Lines(p.Rule().ID, name, conditions...)
 		if err != nil {
 			return err
@@ -46,6 +50,14 @@ func fallback(name string, doubted bool, conditions []Condition) *analyze.Fallba
 		}
 		return In(lines...).Run(p)
 	}}
+}
+
+// hasLogs spares an input without logs the parsing of the signatures.
+func hasLogs(p *analyze.Pass) bool {
+	return slices.ContainsFunc(p.All(), func(n *bundle.Node) bool {
+		_, err := logs.OnNode.Try(p, n)
+		return err == nil
+	})
 }
 
 // Lines returns the reports of a set of a rule, for a rule that adjusts them to other evidence.

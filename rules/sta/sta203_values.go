@@ -62,15 +62,15 @@ func refusedPod(p *analyze.Pass, c *config.Component, versions *running.Node) {
 	if isBroken(p, c.Name) || c.Pod.MirrorStatus() != nil || len(c.Pod.Spec.Containers) == 0 {
 		return
 	}
-	refuse := func(text msg.Text, at bundle.Ref, excerpt string) {
-		p.Report(analyze.Finding{Subject: "pod of " + string(c.Name), Component: c.Name, Severity: report.High, Confidence: report.Probable, Reason: reason.InvalidConfigFile,
+	refuse := func(what string, text msg.Text, at bundle.Ref, excerpt string) {
+		p.Report(analyze.Finding{Subject: what + " of " + string(c.Name), Component: c.Name, Severity: report.High, Confidence: report.Probable, Reason: reason.InvalidConfigFile,
 			Text: text, Evidence: []analyze.Evidence{analyze.See(at, excerpt)}, Defect: defect.Misconfigured{At: at, Edit: msg.Sprintf("Correct %s.", c.Pod.File().Name())}})
 	}
 	view, unseen := cri.OnNode.Try(p, p.Node())
 	v, tried := versionOf(versions, string(c.Name)), unseen == nil && view.Newest(string(c.Name)) != nil
 	if err := podcheck.Refusal(&c.Pod.Pod); err != nil {
-		refuse(msg.Sprintf("The kubelet refuses the pod of %s: %s.", c.Name, err), c.Pod.Ref("/spec"), err.Error())
+		refuse("pod", msg.Sprintf("The kubelet refuses the pod of %s: %s.", c.Name, err), c.Pod.Ref("/spec"), err.Error())
 	} else if why, at := podcheck.Obstacle(p.Node(), c.Pod, v != nil && !v.Vendor); why != "" && !tried {
-		refuse(msg.Sentences(msg.Sprintf("%s cannot start.", c.Name), why), at, why.String())
+		refuse("container", msg.Sentences(msg.Sprintf("%s cannot start.", c.Name), why), at, why.String())
 	}
 }

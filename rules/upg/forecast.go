@@ -35,6 +35,7 @@ func reportedBy(p *analyze.Pass, f report.Finding) string {
 	switch {
 	case f.Rule == "STA203" && strings.HasPrefix(f.Subject, "pod of "):
 		return "" // newValues has it
+	case f.Rule == "STA203" && strings.HasPrefix(f.Subject, "container of "):
 	case f.Rule == missingFiles, f.Rule == "STA203" && f.Reason == reason.InvalidConfigFile && f.Component != component.Kubelet:
 		return "UPG303"
 	case f.Rule == "STA203" && rejected && !inPatch(p, f.Evidence[0]):

@@ -3,6 +3,7 @@ package scan
 import (
 	"bytes"
 	"strings"
+	"sync/atomic"
 
 	"coldplane/analyze/logs/logline"
 	"coldplane/bundle/redact"
@@ -12,7 +13,19 @@ import (
 // is too slow for that, and sees only what a Result keeps.
 
 // Redact overwrites what looks like a secret in a piece of a log line, as the collector does.
-func Redact(s string) string { return redact.String(s) }
+func Redact(s string) string {
+	slot := &recent[len(s)%len(recent)]
+	pair := slot.Load()
+	if pair == nil || pair[0] != s {
+		if pair = &[2]string{s, redact.String(s)}; len(s) <= keepRaw {
+			slot.Store(pair)
+		}
+	}
+	return pair[1]
+}
+
+// recent has some lines with their redaction. A line is redacted again for each of its parts that is kept.
+var recent [16]atomic.Pointer[[2]string]
 
 // redactPart redacts a part of a line, which may lack the name that marks a secret in the whole.
 func redactPart(part string, line []byte) string {

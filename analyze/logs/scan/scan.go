@@ -119,6 +119,7 @@ type state struct {
 	prevBuf   [2][]byte
 
 	cancellations map[uint64]bool // by the shape of a text
+	candidate     logline.Line    // the one that is being judged, which would else be allocated
 
 	join joined
 }
@@ -505,8 +506,8 @@ func (s *state) candidates(line []byte, hits []signature.Hit, pos int) {
 	if n == 0 {
 		return
 	}
-	l := logline.Parse(line)
-	s.judge(&l, line, hits[:n], s.line, s.offset+int64(pos))
+	s.candidate = logline.Parse(line)
+	s.judge(&s.candidate, line, hits[:n], s.line, s.offset+int64(pos))
 }
 
 // ofKubeadm reports whether a message is one of those only kubeadm begins so.

@@ -9,11 +9,10 @@ import (
 	"time"
 
 	"coldplane/bundle/bundletest"
-	"coldplane/cmd/coldplane/internal/clitest"
 	"coldplane/internal/tools/testenv"
 )
 
-// BenchmarkDistinctErrors analyzes a log in which no error is like another.
+// BenchmarkDistinctErrors analyzes 400 logs in which no error is like another.
 func BenchmarkDistinctErrors(b *testing.B) {
 	random, dir := rand.New(rand.NewPCG(1, 2)), filepath.Join(inputDir(b), "distinct")
 	word := func() (w []byte) {
@@ -22,14 +21,15 @@ func BenchmarkDistinctErrors(b *testing.B) {
 		}
 		return w
 	}
-	var log []byte
+	logs, programs := map[string][]byte{}, []string{"kube-apiserver", "kube-controller-manager", "kube-scheduler", "etcd"}
 	for i := range 100_000 {
-		at := time.Date(2026, 5, 12, 9, 0, 0, 0, time.UTC).Add(time.Duration(i) * 10 * time.Millisecond)
-		log = fmt.Appendf(log, "%s stderr F E%s       1 %s.go:%d] \"Failed to %s the %s\" err=\"%s is not %s\"\n",
+		at := time.Date(2026, 5, 12, 9, 0, 0, 0, time.UTC).Add(time.Duration(i) * 25 * time.Millisecond)
+		name := fmt.Sprintf("var/log/pods/kube-system_%s-cp1_1/%[1]s/%d.log", programs[i%4], i/1000)
+		logs[name] = fmt.Appendf(logs[name], "%s stderr F E%s       1 %s.go:%d] \"Failed to %s the %s\" err=\"%s: open /var/%s: no such file or directory\"\n",
 			at.Format(time.RFC3339Nano), at.Format("0102 15:04:05.000000"), word(), 1+i%900, word(), word(), word(), word())
 	}
-	bundletest.Write(b, dir, map[string][]byte{"var/log/pods/kube-system_kube-apiserver-cp1_1/kube-apiserver/0.log": log})
-	timePeers(b, dir, analyze(b, "", dir), &peer{name: "coldplane logs --errors", args: []string{clitest.Program(b), "logs", "-q", "--errors", dir}})
+	bundletest.Write(b, dir, logs)
+	timePeers(b, dir, analyze(b, "", dir))
 }
 
 // multiply unpacks the must-gather $0 into $1, and copies its four namespaces 117 times, with their 12 mirror pods.

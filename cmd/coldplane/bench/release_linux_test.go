@@ -22,12 +22,12 @@ type contender struct{ name, bin string }
 
 // contenders returns the working tree's program, and that of the last release if the clone has its commit.
 func contenders(t *testing.B) []contender {
-	current := contender{"coldplane", clitest.Program(t)}
+	current := contender{"coldplane", freshCopy(t, clitest.Program(t))}
 	if exec.Command("git", "cat-file", "-e", lastRelease+"^{commit}").Run() != nil {
 		t.Logf("release %.8s is left out, because this clone does not have its commit", lastRelease)
 		return []contender{current}
 	}
-	return []contender{current, {lastRelease[:8], buildRelease(t)}}
+	return []contender{current, {lastRelease[:8], freshCopy(t, buildRelease(t))}}
 }
 
 // buildRelease builds the last release as the working tree is built. The program stays in the
@@ -54,9 +54,19 @@ func withRelease(t *testing.B, peers []*peer) (out []*peer) {
 	all := contenders(t)
 	for _, p := range peers {
 		out = append(out, p)
-		if i := slices.Index(p.args, all[0].bin); i >= 0 && len(all) > 1 && strings.HasPrefix(p.name, all[0].name) {
+		if i := slices.Index(p.args, clitest.Program(t)); i >= 0 && len(all) > 1 && strings.HasPrefix(p.name, all[0].name) {
+			p.args[i] = all[0].bin
 			out = append(out, &peer{name: "the same with " + all[1].name, before: p.before, args: slices.Replace(slices.Clone(p.args), i, i+1, all[1].bin)})
 		}
 	}
 	return out
+}
+
+// freshCopy writes a program again. How many of its pages count as resident depends on how they came into the page cache.
+func freshCopy(t *testing.B, bin string) string {
+	name := filepath.Join(t.TempDir(), "coldplane")
+	if err := os.WriteFile(name, clitest.ReadFile(t, bin), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	return name
 }

@@ -16,7 +16,7 @@ func TestReportsSayHowMuchTheyKnow(t *testing.T) {
 		has, lacks    []string
 	}{
 		"the start and the edit": {corpus + "wrong-etcd-port", "text", []string{"Since: 2026-12-26 11:09:37", "Edited: kube-apiserver.yaml, just then"}, []string{"possibl"}},
-		"grounds":                {corpus + "wrong-etcd-port", "wide", []string{"A program's own error names it."}, nil},
+		"grounds":                {corpus + "wrong-etcd-port", "wide", []string{"Its error points to that cause."}, nil},
 		"one fault, once":        {corpus + "kubelet-name-lost", "text", []string{"[DEP101]"}, []string{"PKI303"}},
 		"causes before effects":  {corpus + "nospace", "text", []string{"Contributing factors"}, []string{"This also caused"}},
 		"nothing has run":        {"real/tree-pki-key-mismatch.tar.zst", "text", []string{"[PKI201, will fail]"}, []string{"Since"}},

@@ -2,6 +2,7 @@ package observe
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 	"time"
 
@@ -26,14 +27,24 @@ var (
 // Spells returns each spell of errors in a node's logs, whenever it was, except those of workloads.
 // writers are the programs that are wanted, with their components.
 func Spells(n *logs.Node, writers map[signature.Emitter]report.ComponentName) (out []Failure) {
+	total := 0
+	for _, s := range n.Streams {
+		if s.Result != nil {
+			total += len(s.Result.Spells)
+		}
+	}
+	out = slices.Grow(out, total)
 	for _, s := range n.Streams {
 		if s.Result == nil || s.SameAs != nil {
 			continue
 		}
 		for _, spell := range s.Result.Spells {
+			if spell.Owner == owner.Workload {
+				continue
+			}
 			line := spell.Line()
 			by := cmp.Or(line.Signer, s.Program)
-			if spell.Owner == owner.Workload || writers[by] == "" {
+			if writers[by] == "" {
 				continue
 			}
 			text := line.Text()

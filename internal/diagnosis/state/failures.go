@@ -24,7 +24,9 @@ func (n *Host) datedFailures() (out []observe.Failure) {
 	for _, p := range Programs {
 		writers[Emitter(p)] = p
 	}
-	for _, f := range observe.Spells(n.Logs, writers) {
+	spells := observe.Spells(n.Logs, writers)
+	out = slices.Grow(out, len(spells))
+	for _, f := range spells {
 		f.First, f.Last = n.At(f.First), n.At(f.Last)
 		if f.Vital && f.Beats == 1 && f.Pause > Retry { // it was tried in between, and succeeded
 			first := f

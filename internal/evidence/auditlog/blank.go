@@ -16,6 +16,9 @@ const (
 // and the legacy format.
 var marks = [][]byte{[]byte(`"Event","apiVersion":"audit.k8s.io/`), []byte(`\"Event\",\"apiVersion\":\"audit.k8s.io/`), []byte(`"stageTimestamp`), []byte(` AUDIT: id="`)}
 
+// capitals are the places of a rare byte in each mark, from which a search is quicker.
+var capitals = []int{1, 2, 6, 1}
+
 // A Blanker passes on a program's log with the audit events in it overwritten by spaces, so
 // that lines and offsets stay. --audit-log-path=- puts them there, bodies included.
 type Blanker struct {
@@ -61,7 +64,7 @@ func (b *Blanker) release() {
 		stdout := !stderr && len(text) < len(b.held) || b.Expected && bytes.Contains(text, []byte(`"stream":"stdout"`))
 		b.blank = b.Expected && !stderr && (stdout || len(text) >= minPart)
 		for i, mark := range marks {
-			if !b.blank && bytes.Contains(text, mark) {
+			if !b.blank && bytes.Contains(text, mark[capitals[i]:]) && bytes.Contains(text, mark) {
 				b.blank, b.Expected = true, b.Expected || i < 2
 			}
 		}

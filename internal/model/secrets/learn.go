@@ -2,6 +2,7 @@ package secrets
 
 import (
 	"bytes"
+	"crypto/sha256"
 	"encoding/json"
 	"maps"
 	"path"
@@ -18,6 +19,7 @@ import (
 
 // A learner runs the collector's redactions on copies, and records what they overwrite and keep.
 type learner struct {
+	pods     map[[32]byte]bool // the digests of those that were read
 	settings []setting
 	public   []string
 }
@@ -47,7 +49,8 @@ func (l *learner) document(d *yamldoc.Doc, r redaction) {
 func (l *learner) pod(p *corev1.Pod) {
 	manifest := corev1.Pod{Spec: p.Spec}
 	manifest.Annotations = p.Annotations
-	if text, err := json.Marshal(manifest); err == nil {
+	if text, err := json.Marshal(manifest); err == nil && !l.pods[sha256.Sum256(text)] {
+		l.pods[sha256.Sum256(text)] = true
 		l.json(text, redact.Manifest)
 	}
 }

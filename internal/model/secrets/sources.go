@@ -21,7 +21,7 @@ import (
 // ReadBy returns the secrets in what some finished analyses have read.
 func ReadBy(engines ...*analyze.Engine) *Set {
 	s := &Set{byName: map[string][]string{}}
-	var l learner
+	l := learner{pods: map[[32]byte]bool{}}
 	read := map[*bundle.Input]bool{}
 	for _, e := range engines {
 		for _, in := range e.Set().Inputs {

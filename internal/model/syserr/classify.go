@@ -13,12 +13,14 @@ import (
 func Classify(text string) (k Kind) {
 	text = Unquote(text)
 	connection := ""
+	var seen trigrams
+	seen.add(text)
 	for _, row := range table {
 		// A closed connection has no reason, and gives way to a row that has one.
 		saysMore := k.Reason == "" && row.Reason != ""
 		decides := k.Step == "" || saysMore
 		names := connection == "" && row.Connection != ""
-		if wanted := decides || names; !wanted || !row.text.in(text) {
+		if wanted := decides || names; !wanted || !slices.ContainsFunc(row.text.literals(), seen.mayHave) || !row.text.in(text) {
 			continue
 		}
 		if connection = cmp.Or(connection, row.Connection); decides {

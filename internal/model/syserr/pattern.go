@@ -68,3 +68,20 @@ func literals(re *syntax.Regexp) (out []string) {
 func shortest(words []string) int {
 	return len(slices.MinFunc(words, func(a, b string) int { return len(a) - len(b) }))
 }
+
+// trigrams is a Bloom filter of the triples of bytes in a text. It spares the search for most literals of the table.
+type trigrams [1 << 12]bool
+
+func trigram(s string) uint32 {
+	return (uint32(s[0])<<16 | uint32(s[1])<<8 | uint32(s[2])) * 0x9e3779b1 >> 20
+}
+
+func (t *trigrams) add(text string) {
+	for ; len(text) >= 3; text = text[1:] {
+		t[trigram(text)] = true
+	}
+}
+
+func (t *trigrams) mayHave(word string) bool {
+	return len(word) < 3 || t[trigram(word)] && t[trigram(word[len(word)-3:])]
+}

@@ -127,7 +127,7 @@ func Parse(text string) Error {
 	e.Server = cmp.Or(e.Server, group(socket, text), group(channel, text), e.Dialed, group(lookedUp, text))
 	e.Path, e.Bound = group(operand, text), group(bound, text)
 	e.Closed, e.Killed = strings.Contains(text, "closed network connection"), oomKill.in(text)
-	if e.text != nil {
+	if e.text != nil && len(e.text.SubexpNames()) > 1 {
 		for i, name := range e.text.FindStringSubmatch(text) {
 			if i > 0 && name != "" {
 				e.Type, e.Name = e.text.SubexpNames()[i], name

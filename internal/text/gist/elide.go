@@ -40,8 +40,13 @@ func Elide(text string, limit int) string {
 	room -= len(head) + len(tail)
 	shown := head + gap + tail
 	var kept [][]int
-	for _, pattern := range essentials {
-		for _, m := range pattern.FindAllStringSubmatchIndex(text[:min(len(text), maxSearch)], limit) {
+	for i, pattern := range essentials {
+		start, end := 0, len(text)
+		if i > 0 { // these match no space, so the head and the tail have all that lies outside
+			start, end = strings.LastIndexByte(text[:from], ' ')+1, to+strings.IndexByte(text[to:]+" ", ' ')
+		}
+		for _, m := range pattern.FindAllStringSubmatchIndex(text[start:min(end, start+maxSearch)], limit) {
+			m[0], m[1] = m[0]+start, m[1]+start
 			if word := text[m[0]:m[1]]; len(gap)+len(word) <= room && !strings.Contains(shown, word) {
 				kept, shown, room = append(kept, m), shown+gap+word, room-len(gap)-len(word)
 			}

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"coldplane/report"
+	"coldplane/report/words"
 )
 
 // A Node is a finding of the causal chain, with what follows from it directly.
@@ -37,4 +38,18 @@ func Tree(r *report.Report) *Node {
 		return nil
 	}
 	return nodes[0]
+}
+
+// Grounds says how the root is known, or that an effect follows.
+func (n *Node) Grounds(say *words.Words) string {
+	if n.Link.Cause == "" {
+		return say.Grounds(n.Link.Grounds)
+	}
+	return Link(n.Link.Grounds, say)
+}
+
+// Link says how an effect is known to follow from its cause; "" for a report that does not say.
+func Link(grounds report.Grounds, say *words.Words) string {
+	return map[report.Grounds]string{report.GroundsNamed: say.T("Its error points to that cause."), report.GroundsMeasured: say.T("A measurement ties it to that cause."),
+		report.GroundsNecessary: say.T("That cause always has this effect.")}[grounds]
 }

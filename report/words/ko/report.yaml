@@ -360,3 +360,6 @@
 "All certificates": "전체 인증서"
 "For a colleague or an assistant": "동료나 어시스턴트에게 전달할 요약"
 "%s before": "장애 %s 전"
+"Its error points to that cause.": "오류가 그 원인을 가리킵니다."
+"A measurement ties it to that cause.": "측정 결과가 그 원인과의 연관을 보여 줍니다."
+"That cause always has this effect.": "그 원인이 있으면 반드시 생기는 결과입니다."

@@ -133,6 +133,7 @@ func runAnalyze(ctx context.Context, e *env, g *globals, f *analyzeFlags, inputs
 	}
 	defer set.Close()
 	o.Progress, o.Reading = show.question, show.reading
+	o.NoContext = !f.anon.on && !hasFormat(outs, "html", "json", "yaml") // pseudonyms must be the same in all formats
 	r, safe, err := evaluate(ctx, set, o, outs)
 	if err != nil {
 		return err

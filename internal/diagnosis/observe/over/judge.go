@@ -6,6 +6,7 @@
 package over
 
 import (
+	"sync"
 	"time"
 
 	"coldplane/analyze/host"
@@ -29,6 +30,8 @@ type Judge struct {
 	// Of the whole control plane:
 	Working   bool      // it was measured working
 	Restarted time.Time // the latest start of any component
+
+	marked sync.Map // the results of marks
 }
 
 // A Component is the state of one program at the end of the evidence.

@@ -132,6 +132,14 @@ var savedThroughAPI = []bundle.Format{bundle.FormatDump, bundle.FormatSupport, b
 
 // marks returns the lines with which the error's program said that it starts, is ready or stops.
 func (j *Judge) marks(e Error, effect signature.Effect) (out []logs.At) {
+	key := [3]any{e.Program, e.Stream, effect}
+	if e.Program.Known() {
+		key[1] = nil
+	}
+	if found, ok := j.marked.Load(key); ok {
+		return found.([]logs.At)
+	}
+	defer func() { j.marked.Store(key, out) }()
 	for _, s := range j.Logs.Streams {
 		if s.Result == nil || s.SameAs != nil {
 			continue
@@ -187,9 +195,9 @@ func (j *Judge) gotFurther(e Error) bool {
 	if e.sporadic() {
 		long = max(LongCalm, e.patience())
 	}
-	starts := j.marks(e, signature.Start)
+	started := slices.ContainsFunc(j.marks(e, signature.Start), e.precedesRun)
 	ready := !e.sporadic() && slices.ContainsFunc(j.marks(e, signature.Ready), func(at logs.At) bool {
-		restarted := at.Stream != e.Stream || slices.ContainsFunc(starts, e.precedesRun)
+		restarted := at.Stream != e.Stream || started
 		further := restarted || e.blocks()
 		survived := j.Serving && e.Effect == signature.Fatal
 		settled := survived || j.Logs.Age(at) > max(streak.Settling, min(e.Pause*streak.Turns, calm))
