@@ -9,6 +9,9 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"syscall"
+
+	"k8s.io/utils/lru"
 
 	"coldplane/bundle/decode/bound"
 	"coldplane/bundle/mountinfo"
@@ -26,6 +29,31 @@ type dirTree struct {
 	// dirs are the entries of the directories seen so far, by name. Every lookup passes through
 	// the same few, and os.Root opens each of their parents again. A name that does not exist has its error here.
 	dirs *sync.Map
+	// listings are those of the small directories that were read last. Many facts search the same ones.
+	listings *lru.Cache
+}
+
+const maxListings, maxListed = 256, 128
+
+func newDirTree(root *os.Root) dirTree {
+	return dirTree{root: root, dirs: new(sync.Map), listings: lru.New(maxListings)}
+}
+
+func (t dirTree) listed(n string) ([]entry, bool) {
+	cached, ok := t.listings.Get(name(n))
+	all, _ := cached.([]entry)
+	return all, ok
+}
+
+func (t dirTree) readdir(n string) ([]entry, error) {
+	if all, ok := t.listed(n); ok {
+		return slices.Clone(all), nil
+	}
+	all, err := t.list(n)
+	if err == nil && len(all) <= maxListed {
+		t.listings.Add(name(n), slices.Clone(all))
+	}
+	return all, err
 }
 
 func name(s string) string {
@@ -47,6 +75,10 @@ func (t dirTree) lstat(n string) (entry, error) {
 	case error:
 		return entry{}, seen
 	}
+	// Some file systems ignore case.
+	if all, ok := t.listed(path.Dir(n)); ok && name(n) != "." && !slices.ContainsFunc(all, func(e entry) bool { return strings.EqualFold(e.name, path.Base(n)) }) {
+		return entry{}, &fs.PathError{Op: "lstat", Path: n, Err: syscall.ENOENT}
+	}
 	fi, err := t.root.Lstat(name(n))
 	if err != nil {
 		if errors.Is(err, fs.ErrNotExist) {
@@ -64,7 +96,7 @@ func (t dirTree) lstat(n string) (entry, error) {
 	return e, nil
 }
 
-func (t dirTree) readdir(n string) ([]entry, error) {
+func (t dirTree) list(n string) ([]entry, error) {
 	if t.remote.Hold("/" + n) {
 		return nil, mountinfo.ErrRemote
 	}

@@ -3,7 +3,6 @@ package bundle
 import (
 	"errors"
 	"os"
-	"sync"
 	"testing"
 
 	"coldplane/bundle/mountinfo"
@@ -16,7 +15,8 @@ func TestRemoteMountsAreNotEntered(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer root.Close()
-	tree := dirTree{root, mountinfo.Mounts{"/home/a"}, new(sync.Map)}
+	tree := newDirTree(root)
+	tree.remote = mountinfo.Mounts{"/home/a"}
 	if es, err := tree.readdir("home"); err != nil || len(es) != 1 || !es[0].mtime.IsZero() {
 		t.Errorf("the mount point was looked at: %v, %v", es, err)
 	}

@@ -165,7 +165,7 @@ func (op *opener) openDir(p *parcel) error {
 		return &InputError{dir, cleanOSError(err), askPermission}
 	}
 	op.set.closers = append(op.set.closers, root)
-	t := dirTree{root: root, dirs: new(sync.Map)}
+	t := newDirTree(root)
 	if cleanAbs(dir) == "/" {
 		t.remote = mountinfo.Remote()
 	}

@@ -104,8 +104,9 @@ func runCase(t *testing.T, r *analyze.Rule, c *tcase, gens []Generator) {
 		AsOf: c.asOf, Target: c.target, Params: c.sets, Domains: c.domains, Witnesses: facts.Witnesses(), Kubeadm: facts.Kubeadm,
 		Defect: func(what string, stack []byte) { t.Errorf("defect: %s\n%s", what, stack) },
 	}
-	extremes(t, set, o, r)
-	findings, results, err := analyze.New(t.Context(), set, o).Evaluate([]*analyze.Rule{r})
+	engine := analyze.New(t.Context(), set, o)
+	defer extremes(t, engine, r)
+	findings, results, err := engine.Evaluate([]*analyze.Rule{r})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -133,7 +134,7 @@ func runCase(t *testing.T, r *analyze.Rule, c *tcase, gens []Generator) {
 
 // extremes asks a rule with the least and the largest thresholds that a user can set: the
 // answers are anybody's guess, a defect is ours.
-func extremes(t *testing.T, set *bundle.Set, o analyze.Options, r *analyze.Rule) {
+func extremes(t *testing.T, engine *analyze.Engine, r *analyze.Rule) {
 	var variants []*analyze.Rule
 	for i := range r.Params {
 		for _, v := range []float64{0, 0.5, r.Params[i].Max()} {
@@ -143,7 +144,7 @@ func extremes(t *testing.T, set *bundle.Set, o analyze.Options, r *analyze.Rule)
 			variants = append(variants, &variant)
 		}
 	}
-	if _, _, err := analyze.New(t.Context(), set, o).Evaluate(variants); err != nil {
+	if _, _, err := engine.Evaluate(variants); err != nil {
 		t.Error(err)
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"strings"
+	"sync"
 
 	admissionv1 "k8s.io/api/admissionregistration/v1"
 	appsv1 "k8s.io/api/apps/v1"
@@ -61,7 +62,7 @@ func (b *builder) object(l line) error {
 	if m.Kind == "" || m.APIVersion == "" || m.Metadata.Name == "" {
 		return fmt.Errorf("an object needs apiVersion, kind and metadata.name")
 	}
-	s, err := newScheme()
+	s, err := sharedScheme()
 	if err != nil {
 		return err
 	}
@@ -125,3 +126,5 @@ func (b *builder) object(l line) error {
 	}
 	return nil
 }
+
+var sharedScheme = sync.OnceValues(newScheme)

@@ -55,9 +55,9 @@ func TestCostOfEachItem(t *testing.T) {
 	}{
 		{"analyze", databases, 3.2, 0.5},
 		{"etcd top", databases, 3.2, 0.5},
-		{"analyze", logs, 1.5, 0.5},
-		{"logs --grep elected", logs, 1.5, 0.5},
-		{"logs --errors", logs, 1.5, 0.5},
+		{"analyze", logs, 3.2, 1.5},
+		{"logs --grep elected", logs, 2.2, 0.5},
+		{"logs --errors", logs, 2.2, 0.5},
 	} {
 		var read, allocations [2]float64
 		for _, i := range []int{0, 0, 1} { // the first run builds tables

@@ -2,6 +2,7 @@
 package e2e
 
 import (
+	"runtime/debug"
 	"testing"
 
 	"coldplane/cmd/coldplane/internal/clitest"
@@ -19,4 +20,7 @@ const (
 
 var readFile = clitest.ReadFile
 
-func TestMain(m *testing.M) { clitest.Main(m) }
+func TestMain(m *testing.M) {
+	debug.SetGCPercent(1000) // the heap is small, and collecting it often took a sixth of the time
+	clitest.Main(m)
+}

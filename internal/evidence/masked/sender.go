@@ -2,6 +2,7 @@ package masked
 
 import (
 	"bytes"
+	"slices"
 	"strings"
 
 	"coldplane/bundle"
@@ -82,7 +83,7 @@ func YAML(text []byte) []byte {
 	const longestLine = 2048
 	lines := bytes.Split(text, []byte("\n"))
 	for i, line := range lines {
-		if len(line) > longestLine {
+		if len(line) > longestLine || !mayHavePlaceholder(string(line)) {
 			continue
 		}
 		if m := yamlValue.FindStringSubmatch(string(line)); m != nil {
@@ -106,4 +107,12 @@ func yamlScalar(key, written string) string {
 		return Unknown + "/" + image
 	}
 	return known
+}
+
+// mayHavePlaceholder spares most lines yamlValue, which is slow. A value begins after a space, and ends at one or with the line.
+func mayHavePlaceholder(line string) bool {
+	return strings.ContainsAny(line, "<{[") || slices.ContainsFunc(strings.Fields(line), func(word string) bool {
+		value := strings.Trim(word, `"'`)
+		return withoutPlaceholder(value) != value
+	})
 }
