@@ -15,8 +15,9 @@ FUZZTIME ?= 20s
 AS_OF   := 2026-05-12T09:30:00Z
 
 # Builds, tests and linters use the same flags, so that the libraries are compiled once.
+# None of them keeps debug information, which the linker would load for each test program.
 export CGO_ENABLED := 0
-export GOFLAGS     := $(shell $(GO) env GOFLAGS) -trimpath -tags=$(TAGS)
+export GOFLAGS     := $(shell $(GO) env GOFLAGS) -trimpath -tags=$(TAGS) -gcflags=all=-dwarf=false
 
 # The compiler, the linker and the linters collect less garbage, at the cost of memory.
 build test race lint compat fuzz: export GOGC ?= 400
@@ -63,7 +64,7 @@ test-slow: ## run the other tests
 # Compiling takes longer than the tests, so Kubernetes' generated code is not optimized.
 RACE ?= ./...
 race: ## run the tests under the race detector
-	CGO_ENABLED=1 $(TEST) -race -gcflags=all=-dwarf=false -gcflags='k8s.io/...=-N -l -dwarf=false' -skip $(SLOW) $(RACE)
+	CGO_ENABLED=1 $(TEST) -race -gcflags='k8s.io/...=-N -l -dwarf=false' -skip $(SLOW) $(RACE)
 
 lint: ## gofmt, vet and staticcheck
 	@bad=$$(gofmt -l $$(git ls-files '*.go')); test -z "$$bad" || { echo "not gofmt-clean: $$bad"; exit 1; }

@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// answers are what the real programs of a release said to make survey, by topic.
+// answers are what the real programs of a release said to the lab's survey, by topic.
 type answers struct {
 	Version
 	of map[string][]string

@@ -1,4 +1,4 @@
-// Command run is `make rescue-campaign` and `make rescue-histories`. Its arguments are directories that
+// Command run is the campaigns rescue and histories of `make campaign`. Its arguments are directories that
 // each hold the programs of one release of etcd, oldest first. It fails if any trial has a violation.
 package main
 
