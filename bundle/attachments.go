@@ -234,7 +234,7 @@ func (s *sorter) join(t tree, n *Node) {
 		s.in.Node = n.Name
 	}
 	if list := msg.List(labels, mostNamed); labels != nil && n.Name == "" {
-		s.note(msg.Sprintf("Read without a node, because that is in doubt: %s. Put the node's name into the file's name.", list))
+		s.note(msg.Sprintf("Read without a node, because nothing shows which one it is from: %s. Put the node's name into the file's name.", list))
 	} else if labels != nil {
 		s.note(msg.Sprintf("Assigned to %s: %s.", n.Name, list))
 	}

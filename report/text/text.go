@@ -35,7 +35,10 @@ func Write(w io.Writer, r *report.Report, o report.Options) error {
 func Close(w io.Writer, r *report.Report, o report.Options) error {
 	p := newPrinter(w, r, o)
 	p.line("")
-	p.headline(brief.Of(p.r, p.say))
+	b := brief.Of(p.r, p.say)
+	if p.headline(b); b.Past {
+		p.para(0, "", b.Heading+": "+report.Sentence(b.Detail))
+	}
 	return p.w.Flush()
 }
 

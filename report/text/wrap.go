@@ -16,7 +16,11 @@ var cells = &runewidth.Condition{EastAsianWidth: false, StrictEmojiNeutral: true
 func wrap(s string, lead, width int) []string {
 	var lines []string
 	line, w := "", lead
-	for word := range strings.FieldsSeq(s) {
+	for words := strings.Fields(s); len(words) > 0; words = words[1:] {
+		word := words[0]
+		if word == "-o" && len(words) > 1 {
+			word, words = word+" "+words[1], words[1:]
+		}
 		ww := cells.StringWidth(word)
 		if line != "" && w+1+ww > width {
 			lines = append(lines, line)

@@ -84,6 +84,8 @@ func (p *planner) judge() {
 			if f.Severity.AtLeast(report.Medium) && !slices.Contains(pl.Open, f.Rule) {
 				pl.Open = append(pl.Open, f.Rule)
 			}
+		case blocks(f) && f.Rule == "UPG102": // other blockers follow from a target that is too far
+			pl.Blockers = slices.Insert(pl.Blockers, 0, f.ID)
 		case blocks(f):
 			pl.Blockers = append(pl.Blockers, f.ID)
 		case f.Severity.AtLeast(report.Medium):

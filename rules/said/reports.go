@@ -55,6 +55,9 @@ func fallback(name string, doubted bool, conditions []Condition) *analyze.Fallba
 // hasLogs spares an input without logs the parsing of the signatures.
 func hasLogs(p *analyze.Pass) bool {
 	return slices.ContainsFunc(p.All(), func(n *bundle.Node) bool {
+		if p.Node() != nil && n != p.Node() {
+			return false
+		}
 		_, err := logs.OnNode.Try(p, n)
 		return err == nil
 	})

@@ -19,6 +19,7 @@ import (
 	"coldplane/internal/evidence/distro"
 	"coldplane/internal/evidence/layout"
 	"coldplane/internal/model/blame"
+	"coldplane/internal/model/change"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/config"
 	"coldplane/internal/model/defect"
@@ -50,7 +51,7 @@ var _ = Rules.Add(&analyze.Rule{
 	},
 	Needs:    []analyze.Need{running.OnNode},
 	Wants:    []analyze.Need{config.ControlPlane, kubelet.CommandLine, kubelet.File, cri.OnNode, logs.OnNode, flagfiles.OnNode},
-	Uses:     append([]analyze.Need{health.OnNode, runtimes.OnNode}, blame.Needs...),
+	Uses:     append([]analyze.Need{change.FileTimes, health.OnNode, runtimes.OnNode}, blame.Needs...),
 	Run:      unknownFlags,
 	Fallback: said.Doubted(),
 })

@@ -12,6 +12,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/evidence/masked"
+	"coldplane/internal/model/change"
 	"coldplane/internal/model/config"
 	"coldplane/internal/model/defect"
 	"coldplane/internal/model/flagvalue"
@@ -67,10 +68,11 @@ func refusedPod(p *analyze.Pass, c *config.Component, versions *running.Node) {
 			Text: text, Evidence: []analyze.Evidence{analyze.See(at, excerpt)}, Defect: defect.Misconfigured{At: at, Edit: msg.Sprintf("Correct %s.", c.Pod.File().Name())}})
 	}
 	view, unseen := cri.OnNode.Try(p, p.Node())
+	times, _ := change.FileTimes.Try(p, p.Node()) // always there
 	v, tried := versionOf(versions, string(c.Name)), unseen == nil && view.Newest(string(c.Name)) != nil
 	if err := podcheck.Refusal(&c.Pod.Pod); err != nil {
 		refuse("pod", msg.Sprintf("The kubelet refuses the pod of %s: %s.", c.Name, err), c.Pod.Ref("/spec"), err.Error())
-	} else if why, at := podcheck.Obstacle(p.Node(), c.Pod, v != nil && !v.Vendor); why != "" && !tried {
+	} else if why, at := podcheck.Obstacle(p.Node(), c.Pod, v != nil && !v.Vendor, times.Known); why != "" && !tried {
 		refuse("container", msg.Sentences(msg.Sprintf("%s cannot start.", c.Name), why), at, why.String())
 	}
 }

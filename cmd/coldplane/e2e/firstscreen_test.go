@@ -25,18 +25,20 @@ func TestLongReportEndsWithItsVerdict(t *testing.T) {
 func TestWording(t *testing.T) {
 	t.Chdir(corpusDir)
 	for line, c := range map[string]struct{ has, lacks string }{
-		"analyze apiserver-stopped-while-starting":                            {`That lasted 2 min 25 s, .* ended when \d+ certificates were replaced.* coldplane timeline apiserver-stopped-while-starting --summary`, `more written|last change`},
-		"analyze corrupt-database":                                            {`Not fully read: cp1`, `Not fully read.*Not fully read`},
-		"analyze member-wiped-first":                                          {`Not fully read: cp1`, `Not fully read.*Not fully read`},
-		"analyze nospace":                                                     {`Contributing factors CRITICAL`, `Contributing factors MEDIUM`},
-		"analyze certificates-expired --anonymize":                            {`coldplane certs INPUT`, `certificates-expired`},
-		"analyze untouched-one --target next -o html":                         {`>Warnings<.*id="states"`, `>Warnings<.*>Warnings<`},
-		"analyze wrong-etcd-port --timezone Asia/Seoul":                       {`Since: 2026-12-26 20:09:37 KST`, `\d \d\d:\d\d:\d\dZ`},
-		"timeline wrong-etcd-port --changes --lang ko":                        {`시각\(UTC\).*>>> STA201 시작: kube-apiserver의`, `booted|written|began`},
-		"timeline wrong-etcd-port --lang ko --anonymize":                      {`컨테이너 etcd 시작됨`, `cp1|times in total`},
-		"timeline wrong-etcd-port --lang ko -o csv":                           {`machine booted`, `\p{Hangul}`},
-		"logs wrong-etcd-port --errors --lang ko":                             {`새로 나타난 오류.*connection refused`, `New errors|\d times|similar`},
-		"timeline ../recovered/runtime-and-api.tar.zst --summary -o markdown": {`API . down . 23:41:3\d .*API . down . 23:42:12`, `The cause was not found`},
+		"analyze apiserver-stopped-while-starting":                                 {`That lasted 2 min 25 s, .* ended when \d+ certificates were replaced.* coldplane timeline apiserver-stopped-while-starting --summary`, `more written|last change`},
+		"analyze ../previous-minor.tar.zst --target 1.37":                          {`is blocked. The upgrade from 1.33.4 to 1.37.0 skips`, `Next: Update every`},
+		"analyze apiserver-stopped-while-starting --lang ko --timezone Asia/Seoul": {`--summary --lang ko (. )?--timezone=Asia/Seoul`, ` UTC`},
+		"analyze corrupt-database":                                                 {`Not fully read: cp1`, `Not fully read.*Not fully read`},
+		"analyze member-wiped-first":                                               {`Not fully read: cp1`, `Not fully read.*Not fully read`},
+		"analyze nospace":                                                          {`Contributing factors CRITICAL`, `Contributing factors MEDIUM`},
+		"analyze certificates-expired --anonymize":                                 {`coldplane certs INPUT`, `certificates-expired`},
+		"analyze untouched-one --target next -o html":                              {`>Warnings<.*id="states"`, `>Warnings<.*>Warnings<`},
+		"analyze wrong-etcd-port --timezone Asia/Seoul":                            {`Since: 2026-12-26 20:09:37 KST`, `\d \d\d:\d\d:\d\dZ`},
+		"timeline wrong-etcd-port --changes --lang ko":                             {`시각\(UTC\).*>>> STA201 시작: kube-apiserver의`, `booted|written|began`},
+		"timeline wrong-etcd-port --lang ko --anonymize":                           {`컨테이너 etcd 시작됨`, `cp1|times in total`},
+		"timeline wrong-etcd-port --lang ko -o csv":                                {`machine booted`, `\p{Hangul}`},
+		"logs wrong-etcd-port --errors --lang ko":                                  {`새로 나타난 오류.*connection refused`, `New errors|\d times|similar`},
+		"timeline ../recovered/runtime-and-api.tar.zst --summary -o markdown":      {`API . down . 23:41:3\d .*API . down . 23:42:12`, `The cause was not found`},
 	} {
 		_, out, errs := command(t, strings.Fields(line)...)
 		text := strings.Join(strings.Fields(out), " ")

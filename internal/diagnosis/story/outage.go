@@ -55,7 +55,9 @@ func (c *cluster) unresolved(in state.Incident) *state.Lane {
 // partialOutage counts the broken API servers while only some requests fail, and is "" otherwise.
 func (c *cluster) partialOutage(in state.Incident) msg.Text {
 	servers := c.ComponentLanes(component.APIServer)
-	broken := slices.DeleteFunc(slices.Clone(servers), func(l *state.Lane) bool { return !l.At(c.To).State.Broken() })
+	broken := slices.DeleteFunc(slices.Clone(servers), func(l *state.Lane) bool {
+		return !l.At(c.To).State.Broken() && (l.Host == nil || !l.At(l.Host.To.Add(-state.Instant)).State.Broken()) // another node's log may go on for longer
+	})
 	if !in.Ongoing || len(broken) == 0 || !slices.ContainsFunc(c.Now.Functions, func(s function.Status) bool { return s.Intermittent }) {
 		return ""
 	}

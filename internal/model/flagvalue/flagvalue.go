@@ -8,6 +8,7 @@ import (
 
 	"coldplane/analyze/releases"
 	"coldplane/analyze/running"
+	"coldplane/analyze/staticpod"
 	"coldplane/internal/text/msg"
 )
 
@@ -68,7 +69,7 @@ func Refusals(component string, minor int, tokens []running.Token, whole bool) (
 	for _, r := range append(all.graduated(), relations...) {
 		given := slices.IndexFunc(r.flags, all.has)
 		if given >= 0 && !slices.ContainsFunc(r.flags, func(name string) bool { return unknown(all.value(name)) }) && r.broken(all) {
-			out = append(out, Refusal{all.byName[r.flags[given]], r.why, true})
+			out = append(out, Refusal{all.byName[r.flags[given]], r.why, minor == examined[component == staticpod.Etcd]})
 			break // the others may follow from it
 		}
 	}

@@ -19,6 +19,7 @@ var forms = []relation{
 	form("cors-allowed-origins", `(?:[^*].*)?(?:\^|//).*[$:].*`, `//app\.example(:|$)`).since(27),
 	form("strict-transport-security-directives", `max-age=.*|includeSubDomains|preload`, "max-age=31536000,includeSubDomains"),
 	form("runtime-config", `[^=]*(?:= *(?i:true|false|[tf01])?)?`, "api/all=true"),
+	form("feature-gates", `.*=.*|`, "Name=true"),
 	form("vmodule", `[^=]+=\d+`, "httplog=3"),
 	form("auto-compaction-retention", `\d+|(?:[\d.]+(?:h|m|[mun]?s))+`, "24h"),
 }

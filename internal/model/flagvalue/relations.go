@@ -14,6 +14,9 @@ import (
 // relative finds the surveyed limits that only reflect the other flags of the survey.
 var relative = lazyregexp.New(`^(?:election-timeout min|heartbeat-interval max|secure-port min|coordinated-leadership-)`)
 
+// examined is the minor version of Kubernetes, or of etcd, on which the relations were tried.
+var examined = map[bool]int{false: 34, true: 6}
+
 // A relation is a demand on several flags, which a survey of single flags cannot find. The first of them that is set is blamed.
 // Each has a line in testdata/examples.txt that a real program has refused.
 type relation struct {

@@ -44,8 +44,9 @@ var memoryLimit = lazyregexp.New(`^(?:off|\d+(?:B|[KMGT]iB)?|.*\$.*|)$`)
 // leastMemory is the lowest limit that container runtimes accept.
 const leastMemory = 6 << 20
 
-// Obstacle says why the container of a valid pod would not start, or returns "". upstream says that its image is Kubernetes' own.
-func Obstacle(n *bundle.Node, pod *staticpod.Pod, upstream bool) (why msg.Text, at bundle.Ref) {
+// Obstacle says why the container of a valid pod would not start, or returns "". upstream says that its image is Kubernetes' own,
+// and preserved that the files have the attributes that they had on the node.
+func Obstacle(n *bundle.Node, pod *staticpod.Pod, upstream, preserved bool) (why msg.Text, at bundle.Ref) {
 	c := pod.Spec.Containers[pod.Main()]
 	field := func(name string) bundle.Ref { return pod.Ref(fmt.Sprintf("/spec/containers/%d/%s", pod.Main(), name)) }
 	user := UserOf(pod.Spec.SecurityContext, c.SecurityContext)
@@ -53,7 +54,7 @@ func Obstacle(n *bundle.Node, pod *staticpod.Pod, upstream bool) (why msg.Text, 
 		return msg.Text("It has runAsNonRoot, but would run as root."), field("securityContext")
 	}
 	for _, use := range pod.Files() {
-		if f, err := n.Stat(use.Mount.HostPath); use.Start && use.Mount.Kind == staticpod.Host && err == nil && user.CannotRead(f) {
+		if f, err := n.Stat(use.Mount.HostPath); preserved && use.Start && use.Mount.Kind == staticpod.Host && err == nil && user.CannotRead(f) {
 			return msg.Sprintf("It runs as user %d, who cannot read %s.", user.ID, use.Mount.HostPath), field("securityContext")
 		}
 	}

@@ -97,7 +97,7 @@ func Of(r *report.Report, say *words.Words) *Brief {
 	if b.Root != nil && !b.Past {
 		var caused []string
 		for _, link := range r.Verdict.Chain {
-			if caused = append(caused, link.Finding); link.Rule == report.LinkSameFault {
+			if caused = append(caused, link.Finding); link.Rule == report.LinkSameFault || restates(r.Find(link.Finding), b.Root) {
 				l.listed[link.Finding] = true
 			}
 		}
@@ -111,6 +111,9 @@ func Of(r *report.Report, say *words.Words) *Brief {
 	if r.Plan != nil {
 		l.section(say.T("Blocks the upgrade"), r.Plan.Blockers, len(r.Plan.Blockers))
 		l.section(say.T("Warnings"), bySeverity(r, r.Plan.Warnings), maxOthers)
+	}
+	for i, hint := range b.Hints {
+		b.Hints[i] = inWords(hint, say)
 	}
 	l.rest(b.Root != nil, quiet)
 	l.deletions()

@@ -50,6 +50,9 @@ func (b *Brief) recovered(r *report.Report, say *words.Words) {
 	if unresolved(o) {
 		b.Label, b.Severity = strings.ToUpper(say.T("unknown")), report.Low
 		told = []string{o.Summary, when, say.T("Nothing shows a recovery.")}
+		if r.AsOfSource == "now" {
+			told = append(told, say.T("After a repair, run this again in a minute."))
+		}
 	}
 	if unresolved(o) || b.Label != strings.ToUpper(say.T("unknown")) && hasRecovered(r) {
 		if b.Label == "OK" {

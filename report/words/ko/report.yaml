@@ -238,7 +238,7 @@
 "last changed by %s": "마지막 변경: %s"
 "Other findings": "기타 발견 사항"
 "ended": "해소됨"
-"and %d similar": "외 유사 항목 %d건"
+"and %d similar": "유사 항목 %d건 더 있음"
 "Control plane: %s": "컨트롤 플레인: %s"
 "As of: %s": "기준 시각: %s"
 "Since: %s (%s)": "시작: %s(%s)"
@@ -363,3 +363,4 @@
 "Its error points to that cause.": "오류가 그 원인을 가리킵니다."
 "A measurement ties it to that cause.": "측정 결과가 그 원인과의 연관을 보여 줍니다."
 "That cause always has this effect.": "그 원인이 있으면 반드시 생기는 결과입니다."
+"After a repair, run this again in a minute.": "방금 조치했다면 1분 뒤에 다시 실행하십시오."

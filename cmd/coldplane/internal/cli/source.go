@@ -12,6 +12,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/bundle/archive"
 	"coldplane/report"
+	"coldplane/report/words"
 )
 
 // A source is how a command opens the evidence it is given.
@@ -59,7 +60,7 @@ func (s *source) open(ctx context.Context, e *env, g *globals, inputs []string) 
 	if !g.quiet {
 		for _, in := range set.Inputs {
 			for _, note := range in.Notes {
-				fmt.Fprintln(e.err, "coldplane: "+report.Visible(note.String(), 0))
+				fmt.Fprintln(e.err, "coldplane: "+report.Visible(words.For(g.lang.code).Text(note), 0))
 			}
 		}
 		for _, p := range set.Problems {

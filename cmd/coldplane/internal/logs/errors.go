@@ -151,13 +151,17 @@ func (it errorItem) appendText(b []byte, indent string, wide bool, q *Query) []b
 
 func during(first, last time.Time) msg.Text {
 	from, to := first.Format(time.DateTime), last.Format(time.DateTime)
+	zone := ""
+	if last.Location() != time.UTC {
+		zone = last.Format(" MST")
+	}
 	switch {
 	case first.IsZero():
 		return ""
 	case from == to:
-		return msg.Plain(", " + from)
+		return msg.Plain(", " + from + zone)
 	}
-	return msg.Sprintf(", %s to %s", from, strings.TrimPrefix(to, first.Format(time.DateOnly+" ")))
+	return msg.Sprintf(", %s to %s", from, strings.TrimPrefix(to, first.Format(time.DateOnly+" "))+zone)
 }
 
 func (q *Query) say(t msg.Text) string { return language.For(q.Lang).Text(t) }

@@ -31,7 +31,7 @@ type Judge struct {
 	Working   bool      // it was measured working
 	Restarted time.Time // the latest start of any component
 
-	marked sync.Map // the results of marks
+	Marks *sync.Map // keeps the results of marks, if it is set
 }
 
 // A Component is the state of one program at the end of the evidence.

@@ -136,10 +136,12 @@ func (j *Judge) marks(e Error, effect signature.Effect) (out []logs.At) {
 	if e.Program.Known() {
 		key[1] = nil
 	}
-	if found, ok := j.marked.Load(key); ok {
-		return found.([]logs.At)
+	if j.Marks != nil {
+		if found, ok := j.Marks.Load(key); ok {
+			return found.([]logs.At)
+		}
+		defer func() { j.Marks.Store(key, out) }()
 	}
-	defer func() { j.marked.Store(key, out) }()
 	for _, s := range j.Logs.Streams {
 		if s.Result == nil || s.SameAs != nil {
 			continue

@@ -194,3 +194,4 @@
 "Allow UDP port 123 to the NTP servers, or name servers that the node can reach (machine.time.servers on Talos). etcd waits for the time too.": "NTP 서버로 가는 UDP 포트 123을 허용하거나, 노드가 접근할 수 있는 서버를 지정하십시오(Talos에서는 machine.time.servers). etcd도 시간 동기화를 기다립니다."
 "Do not upgrade until kubeadm keeps %s.": "kubeadm이 %s 설정을 유지하게 하기 전에는 업그레이드하지 마십시오."
 "The upgrade to %s is blocked by %s.": "%[2]s 때문에 %[1]s(으)로 업그레이드할 수 없습니다."
+"Read without a node, because that is in doubt: %s. Put the node's name into the file's name.": "어느 노드의 것인지 불확실해 노드 없이 읽음: %s. 파일 이름에 노드 이름을 넣으십시오."

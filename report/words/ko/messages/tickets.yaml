@@ -13,7 +13,6 @@
 "%s was not used, because its node is in doubt and it differs from the nodes' files. Put the node's name into the file's name.": "%s은(는) 어느 노드의 것인지 불확실하고 노드의 파일과 달라 사용하지 않았습니다. 파일 이름에 노드 이름을 넣으십시오."
 "%s was not used, because %s had no /%s when it was collected. To check the file, analyze it alone.": "수집 당시 %[2]s에 /%[3]s 파일이 없었으므로 %[1]s은(는) 사용하지 않았습니다. 이 파일을 검사하려면 따로 분석하십시오."
 "%s differs from /%s of %s, which was read instead. To check the file, analyze it alone.": "%[1]s이(가) %[3]s의 /%[2]s 파일과 달라 노드의 파일을 대신 읽었습니다. 이 파일을 검사하려면 따로 분석하십시오."
-"Read without a node, because that is in doubt: %s. Put the node's name into the file's name.": "어느 노드의 것인지 불확실해 노드 없이 읽음: %s. 파일 이름에 노드 이름을 넣으십시오."
 "Assigned to %s: %s.": "%s의 파일로 분류함: %s."
 "No later bundle shows that this has ended since %s: %s": "%s 이후 다음 문제가 끝났음을 보여 주는 번들이 없습니다: %s"
 "Collect all nodes again, with all sources, and analyze the bundles together.": "모든 노드에서 모든 소스를 다시 수집하고 번들을 함께 분석하십시오."
@@ -26,3 +25,4 @@
 "Its bundle is out of date, because the later bundle of another node shows its etcd member working.": "다른 노드의 이후 번들에서 이 노드의 etcd 멤버가 동작하므로 이 노드의 번들은 최신 상태가 아닙니다."
 "%s was not used, because it has no time and the bundles have their own measurements. To check the file, analyze it alone.": "%s에는 시각이 없고 번들에 자체 측정값이 있어 사용하지 않았습니다. 이 파일을 검사하려면 따로 분석하십시오."
 "Keep a snapshot without the alarm as your backup. The next steps are only for a cluster that was restored from this one.": "알람이 없는 스냅샷을 백업으로 보관하십시오. 다음 단계는 이 스냅샷에서 복원한 클러스터에만 해당합니다."
+"Read without a node, because nothing shows which one it is from: %s. Put the node's name into the file's name.": "어느 노드의 것인지 불확실해 노드 없이 읽음: %s. 파일 이름에 노드 이름을 넣으십시오."

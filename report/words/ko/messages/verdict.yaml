@@ -66,7 +66,7 @@
 "First: %s.": "먼저: %s."
 "First: %s": "먼저: %s"
 "Check which of them began first.": "어느 것이 먼저 시작되었는지 확인하십시오."
-"%s (%d times)": "%s(%d번)"
+"%s (%d times)": "%s(%d회)"
 "%d possible causes explain the same symptoms: %s. %s": "가능한 원인 %d개가 같은 증상을 설명합니다: %s. %s"
 "The control plane is down, and the cause was not found.": "컨트롤 플레인이 중단되었고 원인을 찾지 못했습니다."
 "The input does not show whether the control plane is running.": "입력으로는 컨트롤 플레인이 실행 중인지 알 수 없습니다."

@@ -11,8 +11,8 @@ NOD103:
   why: {of: "2de1c4ba", text: "인증서는 로컬 시계로 판단합니다. 시계가 빠르면 멀쩡한 인증서가 만료되고, 느리면 새 인증서가 아직 유효하지 않게 됩니다. 리스, 토큰, 노드 사이 사건의 순서에는 1초 안에서 맞는 시계가 필요합니다."}
   fix: {of: "49683149", text: "시간 서비스를 고쳐 시계가 서서히 맞춰지게 하십시오. 시계를 한 번에 맞춰야 한다면 다른 etcd 멤버가 모두 정상일 때 한 노드씩 하십시오."}
 NOD104:
-  title: {of: "a5122317", text: "swap이 켜져 있고 kubelet이 이를 받아들이지 않음"}
-  why: {of: "72f7a4cb", text: "기본값인 failSwapOn에서는 swap이 하나라도 켜져 있으면 kubelet이 다음 시작 때 끝납니다. 노드는 그때까지 동작합니다. swap은 /etc/fstab 때문에 재부팅 뒤 다시 켜지는 일이 많습니다."}
+  title: {of: "a5122317", text: "스왑이 켜져 있고 kubelet이 이를 받아들이지 않음"}
+  why: {of: "72f7a4cb", text: "기본값인 failSwapOn에서는 스왑이 하나라도 켜져 있으면 kubelet이 다음 시작 때 끝납니다. 노드는 그때까지 동작합니다. swap은 /etc/fstab 때문에 재부팅 뒤 다시 켜지는 일이 많습니다."}
   fix: {of: "23500359", text: "스왑을 끄고(swapoff) /etc/fstab에서 제거하십시오. 의도적으로 스왑을 쓰려면 kubelet에 failSwapOn: false와 memorySwap.swapBehavior를 설정하십시오. etcd는 스왑을 쓰지 않게 하십시오."}
 NOD105:
   title: {of: "7a2cede8", text: "kubelet과 런타임의 cgroup 드라이버가 다름"}
