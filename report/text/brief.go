@@ -56,6 +56,9 @@ func (p *printer) columns(items []string) {
 // brief prints the default report.
 func (p *printer) brief(b *brief.Brief) {
 	p.headline(b)
+	if b.Past && b.Detail == p.say.T("The cause was not found.") && len(b.Hints) > 0 { // that needs no section
+		b.Hints[0].Text, b.Detail, b.Past = b.Detail+" "+b.Hints[0].Text, "", false
+	}
 	warnFirst := b.Root == nil && !p.r.Complete() // that is why the first word is not OK
 	if warnFirst {
 		p.warnings(b)

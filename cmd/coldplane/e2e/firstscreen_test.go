@@ -27,7 +27,7 @@ func TestWording(t *testing.T) {
 	for line, c := range map[string]struct{ has, lacks string }{
 		"analyze apiserver-stopped-while-starting":                                 {`That lasted 2 min 25 s, .* ended when \d+ certificates were replaced.* coldplane timeline apiserver-stopped-while-starting --summary`, `more written|last change`},
 		"analyze ../previous-minor.tar.zst --target 1.37":                          {`is blocked. The upgrade from 1.33.4 to 1.37.0 skips`, `Next: Update every`},
-		"analyze apiserver-stopped-while-starting --lang ko --timezone Asia/Seoul": {`--summary --lang ko (. )?--timezone=Asia/Seoul`, ` UTC`},
+		"analyze apiserver-stopped-while-starting --lang ko --timezone Asia/Seoul": {`--summary --until 2026-12-27T09:02:06Z (. )?--lang (. )?ko (. )?--timezone=Asia/Seoul`, ` UTC`},
 		"analyze corrupt-database":                                                 {`Not fully read: cp1`, `Not fully read.*Not fully read`},
 		"analyze member-wiped-first":                                               {`Not fully read: cp1`, `Not fully read.*Not fully read`},
 		"analyze nospace":                                                          {`Contributing factors CRITICAL`, `Contributing factors MEDIUM`},

@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+	"time"
 
 	"coldplane/bundle"
 	"coldplane/report"
@@ -85,8 +86,8 @@ func Of(r *report.Report, say *words.Words) *Brief {
 	} else if o != nil && o.To != nil && !b.Past {
 		b.Status = append(b.Status, say.T("Earlier incident: until %s", clock(r, say, *o.To, "15:04")))
 	}
-	if o := LastIncident(r); o != nil && o.To != nil {
-		b.Hints = append(b.Hints, Hint(r, say.T("The whole incident"), "timeline", "--summary"))
+	if o := LastIncident(r); o != nil && o.To != nil && (b.Past || !unresolved(o)) { // analyze --until may have left out later ones
+		b.Hints = append(b.Hints, Hint(r, say.T("The whole incident"), "timeline", "--summary", "--until", o.To.UTC().Format(time.RFC3339)))
 	}
 	if quiet {
 		b.background(r, say)
