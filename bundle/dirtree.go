@@ -9,7 +9,6 @@ import (
 	"slices"
 	"strings"
 	"sync"
-	"syscall"
 
 	"k8s.io/utils/lru"
 
@@ -39,15 +38,9 @@ func newDirTree(root *os.Root) dirTree {
 	return dirTree{root: root, dirs: new(sync.Map), listings: lru.New(maxListings)}
 }
 
-func (t dirTree) listed(n string) ([]entry, bool) {
-	cached, ok := t.listings.Get(name(n))
-	all, _ := cached.([]entry)
-	return all, ok
-}
-
 func (t dirTree) readdir(n string) ([]entry, error) {
-	if all, ok := t.listed(n); ok {
-		return slices.Clone(all), nil
+	if all, ok := t.listings.Get(name(n)); ok {
+		return slices.Clone(all.([]entry)), nil
 	}
 	all, err := t.list(n)
 	if err == nil && len(all) <= maxListed {
@@ -74,10 +67,6 @@ func (t dirTree) lstat(n string) (entry, error) {
 		return seen, nil
 	case error:
 		return entry{}, seen
-	}
-	// Some file systems ignore case.
-	if all, ok := t.listed(path.Dir(n)); ok && name(n) != "." && !slices.ContainsFunc(all, func(e entry) bool { return strings.EqualFold(e.name, path.Base(n)) }) {
-		return entry{}, &fs.PathError{Op: "lstat", Path: n, Err: syscall.ENOENT}
 	}
 	fi, err := t.root.Lstat(name(n))
 	if err != nil {
