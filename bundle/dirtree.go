@@ -30,12 +30,20 @@ type dirTree struct {
 	dirs *sync.Map
 	// listings are those of the small directories that were read last. Many facts search the same ones.
 	listings *lru.Cache
+	// parents are the open directories of the last lookups. They spare os.Root its walk from the top.
+	parents *lru.Cache
 }
 
-const maxListings, maxListed = 256, 128
+const maxListings, maxListed, maxParents = 256, 128, 16
 
 func newDirTree(root *os.Root) dirTree {
-	return dirTree{root: root, dirs: new(sync.Map), listings: lru.New(maxListings)}
+	parents := lru.NewWithEvictionFunc(maxParents, func(_ lru.Key, dir any) { dir.(*os.Root).Close() })
+	return dirTree{root: root, dirs: new(sync.Map), listings: lru.New(maxListings), parents: parents}
+}
+
+func (t dirTree) Close() error {
+	t.parents.Clear()
+	return t.root.Close()
 }
 
 func (t dirTree) readdir(n string) ([]entry, error) {
@@ -57,9 +65,9 @@ func name(s string) string {
 }
 
 func (t dirTree) lstat(n string) (entry, error) {
-	if t.remote.Hold(path.Dir("/" + n)) {
+	if t.remote != nil && t.remote.Hold(path.Dir("/"+n)) {
 		return entry{}, mountinfo.ErrRemote
-	} else if t.remote.Hold("/" + n) {
+	} else if t.remote != nil && t.remote.Hold("/"+n) {
 		return entry{name: path.Base(n), mode: fs.ModeDir, uid: -1, gid: -1}, nil
 	}
 	switch seen, _ := t.dirs.Load(n); seen := seen.(type) {
@@ -68,7 +76,7 @@ func (t dirTree) lstat(n string) (entry, error) {
 	case error:
 		return entry{}, seen
 	}
-	fi, err := t.root.Lstat(name(n))
+	fi, err := t.lstatInParent(name(n))
 	if err != nil {
 		if errors.Is(err, fs.ErrNotExist) {
 			t.dirs.Store(n, err)
@@ -83,6 +91,37 @@ func (t dirTree) lstat(n string) (entry, error) {
 		e.link, _ = t.root.Readlink(name(n))
 	}
 	return e, nil
+}
+
+// lstatInParent is t.root.Lstat in one system call, or in none below a directory that does not exist.
+func (t dirTree) lstatInParent(n string) (fs.FileInfo, error) {
+	if dir := path.Dir(n); dir != "." && fs.ValidPath(n) {
+		parent, open := t.parents.Get(dir)
+		if !open {
+			e, err := t.lstat(dir)
+			if errors.Is(err, fs.ErrNotExist) {
+				return nil, err
+			}
+			if err == nil && e.mode.IsDir() {
+				parent, open = t.openParent(dir)
+			}
+		}
+		if open { // unless it has just been evicted
+			if fi, err := parent.(*os.Root).Lstat(path.Base(n)); err == nil || errors.Is(err, fs.ErrNotExist) {
+				return fi, err
+			}
+		}
+	}
+	return t.root.Lstat(n)
+}
+
+func (t dirTree) openParent(dir string) (*os.Root, bool) {
+	parent, err := t.root.OpenRoot(dir + "/.") // the dot refuses a FIFO that has taken its place
+	if err == nil {
+		t.parents.Remove(dir)
+		t.parents.Add(dir, parent)
+	}
+	return parent, err == nil
 }
 
 func (t dirTree) list(n string) ([]entry, error) {

@@ -9,6 +9,7 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"strings"
 	"sync"
 
 	"coldplane/bundle/mountinfo"
@@ -164,8 +165,8 @@ func (op *opener) openDir(p *parcel) error {
 	if err != nil {
 		return &InputError{dir, cleanOSError(err), askPermission}
 	}
-	op.set.closers = append(op.set.closers, root)
 	t := newDirTree(root)
+	op.set.closers = append(op.set.closers, t)
 	if cleanAbs(dir) == "/" {
 		t.remote = mountinfo.Remote()
 	}
@@ -209,4 +210,12 @@ func (op *opener) progress(src *source) {
 	if op.o.Progress != nil {
 		op.o.Progress(src.path)
 	}
+}
+
+// inSentence quotes a label with a space in it, to show where it begins and ends.
+func inSentence(label string) string {
+	if strings.Contains(label, " ") {
+		return `"` + label + `"`
+	}
+	return label
 }

@@ -98,6 +98,7 @@ var OnNode = &analyze.Fact[*Node]{
 		}
 		out := &Node{Config: cfg, Host: host(c.Node(), m)}
 		minor := minorOf(m.Component(staticpod.APIServer))
+		byMinor := map[int]render.Components{}
 		for _, name := range staticpod.Components() {
 			pod := m.Component(name)
 			if pod == nil || name == staticpod.Etcd && cfg.External() {
@@ -120,7 +121,7 @@ var OnNode = &analyze.Fact[*Node]{
 			}
 			h := out.Host
 			d := &Component{Name: name, Pod: pod, Minor: own, Patched: patchdir.Of(c.Node()).For(name)}
-			d.compare(cfg, h)
+			d.compare(cfg, h, byMinor)
 			d.compareStock(h)
 			if t, ok := releases.Parse(c.Target()); ok && t.Major == 1 && render.Known(t.Minor) {
 				d.Target = d.written(t.Minor, "v"+t.String(), cfg, h)
@@ -247,13 +248,16 @@ func flagsOf(p *staticpod.Pod) []render.Flag {
 
 // compare compares with kubeadm of the manifest's own minor. An etcd manifest
 // may be older than the API server beside it: kubeadm leaves it alone when the
-// version of etcd does not change.
-func (c *Component) compare(cfg *kubeadm.Config, h render.Host) {
+// version of etcd does not change. byMinor keeps the rendered pods for the node's other components.
+func (c *Component) compare(cfg *kubeadm.Config, h render.Host, byMinor map[int]render.Components) {
 	var others []*corev1.Pod
 	minor := c.Minor
 	for m := render.OldestMinor; m <= render.NewestMinor; m++ {
+		if byMinor[m] == nil {
+			byMinor[m] = render.Pods(m, "", &cfg.ClusterConfiguration, h)
+		}
 		if m != minor {
-			others = append(others, render.Pods(m, "", &cfg.ClusterConfiguration, h)[c.Name])
+			others = append(others, byMinor[m][c.Name])
 		}
 	}
 	oldest := minor

@@ -8,7 +8,6 @@ import (
 	"strings"
 	"time"
 
-	"coldplane/analyze/flagfiles"
 	"coldplane/analyze/releases"
 	"coldplane/analyze/staticpod"
 	"coldplane/internal/model/flagvalue"
@@ -30,9 +29,8 @@ func HarmlessFlag(now, after *staticpod.Pod, name, value string, minor int) bool
 	switch {
 	case name == "audit-log-path":
 		return value == "-" || matches(`/.*\.\w+`, value) && !after.Resolve(after.Main(), value).ReadOnly
-	case name == "audit-policy-file":
-		fault, certain := flagfiles.Read(now.File().Node, after.Resolve(after.Main(), value).HostPath, name).FaultIn(minor)
-		return path.IsAbs(value) && fault == nil && certain
+	case name == "audit-policy-file": // its content is for the caller to validate
+		return path.IsAbs(value)
 	case !set && usual != "" && value == usual:
 		return true
 	case !flagvalue.Accepts(now.Component(), name, value, minor):

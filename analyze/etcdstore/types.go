@@ -114,13 +114,13 @@ func (s *Store) TypeSample(typ string, n int) []Version {
 	var newest slot
 	step := uint64(len(k.live)/(n+1) + 1)
 	for _, id := range k.live {
-		x := s.slot(id)
-		if newest.e == nil || x.e.main > newest.e.main {
-			newest = x
+		main := s.table.part[id%parts].at(int(id / parts)).main
+		if newest.e == nil || main > newest.e.main {
+			newest = s.slot(id)
 		}
 		// Mixed first: revisions may have a rhythm.
-		if uint64(x.e.main)*0x9e3779b97f4a7c15>>32%step == 0 {
-			list = append(list, x)
+		if uint64(main)*0x9e3779b97f4a7c15>>32%step == 0 {
+			list = append(list, s.slot(id))
 		}
 	}
 	list = append(list, newest)

@@ -63,7 +63,11 @@ type Env struct {
 
 // parse fills Flags and Env.
 func (p *Pod) parse() {
-	room := maxExpanded
+	room, variables := maxExpanded, 0
+	for _, c := range p.Spec.Containers {
+		variables += len(c.Env)
+	}
+	p.Env = slices.Grow(p.Env, variables)
 	for i, c := range p.Spec.Containers {
 		base := fmt.Sprintf("/spec/containers/%d", i)
 		vars := map[string]Env{}

@@ -16,7 +16,7 @@ import (
 
 // maxDetailed is how many mirror pods of a node keep the line of each field, which takes ten times their size.
 // Evidence about the others points at their first line.
-const maxDetailed = 32
+const maxDetailed = 12
 
 // mirrored makes a node's static pods from its exported mirror pods; nil when there are none.
 func mirrored(c *analyze.Ctx) *Dir {

@@ -55,16 +55,21 @@ func withBlanks(line []byte) (text []byte, places []int) {
 }
 
 // index is bytes.Index for a short text whose first byte is common, at each of which that would stop. This compares
-// the first byte and the last at eight places at once.
+// the first byte and the last at 32 places at once.
 func index(b []byte, text string) int {
 	const ones = 0x0101010101010101
 	if text[0] == '\'' || text[0] == '\x1b' {
 		return bytes.Index(b, []byte(text))
 	}
 	first, last, i := ones*uint64(text[0]), ones*uint64(text[len(text)-1]), 0
-	for ; i+8+len(text) <= len(b); i += 8 {
-		differs := (binary.LittleEndian.Uint64(b[i:]) ^ first) | (binary.LittleEndian.Uint64(b[i+len(text)-1:]) ^ last)
-		if (differs-ones)&^differs&(ones<<7) != 0 && bytes.Contains(b[i:i+7+len(text)], []byte(text)) {
+	zeros := func(heads, tails []byte) uint64 {
+		differs := (binary.LittleEndian.Uint64(heads) ^ first) | (binary.LittleEndian.Uint64(tails) ^ last)
+		return (differs - ones) &^ differs
+	}
+	for ; i+32+len(text) <= len(b); i += 32 {
+		h, t := (*[32]byte)(b[i:]), (*[32]byte)(b[i+len(text)-1:])
+		found := zeros(h[:], t[:]) | zeros(h[8:], t[8:]) | zeros(h[16:], t[16:]) | zeros(h[24:], t[24:])
+		if found&(ones<<7) != 0 && bytes.Contains(b[i:i+31+len(text)], []byte(text)) {
 			break
 		}
 	}

@@ -7,6 +7,7 @@ import (
 
 	"coldplane/analyze"
 	"coldplane/analyze/drift"
+	"coldplane/analyze/flagfiles"
 	"coldplane/analyze/kubeadm"
 	"coldplane/analyze/kubeadm/render"
 	"coldplane/analyze/running"
@@ -70,7 +71,7 @@ func newFlags(p *analyze.Pass, n *bundle.Node, c *drift.Component, after *static
 		}
 		refused := slices.ContainsFunc(forecast(p).New, func(f report.Finding) bool { return f.Node == n.Name && f.Subject == t.Label() })
 		switch accepted := rehearsed.In(p).Started(n.Name, c.Name); {
-		case refused, drift.HarmlessFlag(c.Pod, after, t.Name, t.Value, minor), accepted && drift.HarmlessIfAccepted(c.Pod, t.Name):
+		case refused, drift.HarmlessFlag(c.Pod, after, t.Name, t.Value, minor) && !unprovenPolicy(n, after, t, minor), accepted && drift.HarmlessIfAccepted(c.Pod, t.Name):
 		case accepted:
 			p.Unknown(bundle.KindManifests, n, bundle.Undecided,
 				p.Render(msg.Sprintf("%s sets %s to a value that the program accepts, but that is not known to be harmless; check it and put it into effect on one node before the upgrade", source, t.LabelMessage())))
@@ -78,6 +79,15 @@ func newFlags(p *analyze.Pass, n *bundle.Node, c *drift.Component, after *static
 			unproven(p, n, source, t.LabelMessage())
 		}
 	}
+}
+
+// unprovenPolicy reports a flag that names an audit policy which the target is not known to accept.
+func unprovenPolicy(n *bundle.Node, after *staticpod.Pod, t running.Token, minor int) bool {
+	if t.Name != "audit-policy-file" {
+		return false
+	}
+	fault, certain := flagfiles.Read(n, after.Resolve(after.Main(), t.Value).HostPath, t.Name).FaultIn(minor)
+	return fault != nil || !certain
 }
 
 // hasRefusedPart reports that the target refuses a flag or one of its items, which blocks already.

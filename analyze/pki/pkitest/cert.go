@@ -17,6 +17,7 @@ import (
 	"math/big"
 	"net"
 	"strings"
+	"sync"
 	"time"
 )
 
@@ -68,8 +69,16 @@ type request struct {
 	negative bool
 }
 
+// issued has the identities made so far, because most cases ask for the same ones.
+var issued sync.Map
+
 // issue makes a certificate; issuer nil makes it self-signed.
 func issue(r request, issuer *identity) (*identity, error) {
+	once, _ := issued.LoadOrStore(fmt.Sprintf("%#v %p", r, issuer), sync.OnceValues(func() (*identity, error) { return sign(r, issuer) }))
+	return once.(func() (*identity, error))()
+}
+
+func sign(r request, issuer *identity) (*identity, error) {
 	if r.keyName == "" {
 		r.keyName = r.seed
 	}

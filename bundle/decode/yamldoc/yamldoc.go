@@ -5,6 +5,7 @@ package yamldoc
 
 import (
 	"bytes"
+	"crypto/sha256"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -15,6 +16,7 @@ import (
 	"unicode/utf8"
 
 	"go.yaml.in/yaml/v3"
+	"k8s.io/utils/lru"
 	sigsjson "sigs.k8s.io/json"
 	sigsyaml "sigs.k8s.io/yaml"
 
@@ -286,11 +288,27 @@ func hasContent(b []byte) bool {
 // JSON converts the document as the Kubernetes components do (YAML 1.1
 // scalars, last duplicate wins).
 func (d *Doc) JSON() ([]byte, error) {
-	b, err := sigsyaml.YAMLToJSON(d.raw)
+	b, err := toJSON(d.raw)
 	if err != nil {
 		return nil, &Error{Class: Shape, Line: d.Start, Msg: strings.TrimPrefix(err.Error(), "yaml: ")}
 	}
 	return b, nil
+}
+
+// converted has the JSON of the last small documents. Several facts read each file, and nodes share many.
+var converted = lru.New(128)
+
+func toJSON(raw []byte) ([]byte, error) {
+	const small = 16 << 10
+	key := sha256.Sum256(raw)
+	if b, ok := converted.Get(key); ok {
+		return []byte(b.(string)), nil
+	}
+	b, err := sigsyaml.YAMLToJSON(raw)
+	if err == nil && len(b) <= small {
+		converted.Add(key, string(b))
+	}
+	return b, err
 }
 
 // Decode converts the document into a Kubernetes type, case-sensitively and

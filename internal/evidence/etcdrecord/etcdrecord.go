@@ -8,9 +8,9 @@ import (
 	"math"
 
 	"go.etcd.io/etcd/api/v3/authpb"
-	"go.etcd.io/etcd/api/v3/etcdserverpb"
 	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"coldplane/bundle/decode/kubevalue"
 )
@@ -104,13 +104,14 @@ func Malformed(key, value []byte) bool {
 }
 
 // Decodes reports whether etcd can read a lease, an alarm, a user or a role. It panics on one that it cannot.
+// A lease and an alarm hold only numbers, with an ID first. Their own types would link gRPC.
 func Decodes(bucket string, key, value []byte) bool {
 	switch bucket {
 	case "lease":
-		var l etcdserverpb.LeaseCheckpoint // has its ID where leasepb.Lease has, which would link the server
-		return proto.Unmarshal(value, &l) == nil && len(key) == 8 && binary.BigEndian.Uint64(key) == uint64(l.ID)
+		var id wrapperspb.Int64Value
+		return proto.Unmarshal(value, &id) == nil && len(key) == 8 && binary.BigEndian.Uint64(key) == uint64(id.Value)
 	case "alarm":
-		return proto.Unmarshal(key, &etcdserverpb.AlarmMember{}) == nil
+		return proto.Unmarshal(key, &wrapperspb.UInt64Value{}) == nil
 	case "authUsers":
 		return proto.Unmarshal(value, &authpb.User{}) == nil
 	case "authRoles":

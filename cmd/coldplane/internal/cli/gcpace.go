@@ -11,15 +11,15 @@ const (
 	// minHeadroom is how much the heap may always grow between two collections.
 	minHeadroom = 16 << 20
 	// ampleHeadroom keeps the objects of a large cluster from taking twice their size.
-	ampleHeadroom = 64 << 20
+	ampleHeadroom = 48 << 20
 )
 
 // gcPercent is the GOGC for a live heap of which some bytes hold pointers. A collection
 // costs time only for those, and most of a large heap is the key table of a database,
 // which has none. So the heap may grow by those bytes, not by a multiple of its size.
-// Beyond ampleHeadroom it grows by half of them, so the total cost stays linear.
+// Beyond ampleHeadroom it grows by a third of them, so the total cost stays linear.
 func gcPercent(live, scannable uint64) int {
-	headroom := max(minHeadroom, min(scannable, ampleHeadroom), scannable/2)
+	headroom := max(minHeadroom, min(scannable, ampleHeadroom), scannable/3)
 	return int(min(max(100*headroom/max(live, 1), 10), 400))
 }
 
