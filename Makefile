@@ -115,7 +115,7 @@ lab: bin/lab ## break real clusters and follow the plans (root)
 
 # SEED=0 takes a random seed, and ARGS are more flags.
 SEED ?= 0
-campaign: bin/lab ## measure on random faults (root); without NAME, list the campaigns
+campaign: $(if $(NAME),bin/lab) ## measure on random faults (root); without NAME, list the campaigns
 	@SEED=$(SEED) JOBS=$(JOBS) ONLY='$(ONLY)' KUBERNETES='$(KUBERNETES)' PROGRAMS='$(PROGRAMS)' scripts/campaign '$(NAME)' $(ARGS)
 
 # A bundle and a report of format FORMAT for the tests of compatibility. Those that exist are never written again.

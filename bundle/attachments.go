@@ -159,7 +159,7 @@ func (s *sorter) onlyCopies(dirs ...string) bool {
 func (s *sorter) take(a *attachment) bool {
 	named, other := s.namedInPath(a)
 	if other == "" && s.isCopy(a, named) {
-		s.copies = append(s.copies, a.label)
+		s.copies = append(s.copies, inSentence(a.label))
 		return true
 	}
 	if !slices.Contains([]class{classLog, classText, classPlaced}, a.class) || a.nested && irrelevant.MatchString(path.Base(a.name)) {
@@ -178,7 +178,7 @@ func (s *sorter) take(a *attachment) bool {
 	case a.class == classText && !a.nested && !MayBeLog(strings.TrimSuffix(a.name, ".md")) && s.where(func(c *collection) bool { return c.likeNamed(a) != nil }) == nil:
 		return false // it was named, and cannot be used
 	case a.isUndatedOutput() && s.where(func(c *collection) bool { return c == cmp.Or(owner, c) && !c.measured() }) == nil:
-		s.note(msg.Sprintf("%s was not used, because it has no time and the bundles have their own measurements. To check the file, analyze it alone.", a.label))
+		s.note(msg.Sprintf("%s was not used, because it has no time and the bundles have their own measurements. To check the file, analyze it alone.", inSentence(a.label)))
 	case owner == nil:
 		s.joined[s.op.set.Shared] = append(s.joined[s.op.set.Shared], a)
 	case a.class == classText && len(owner.likeNamed(a)) == 1:
@@ -197,7 +197,7 @@ func (s *sorter) place(a *attachment, owner *collection) {
 		owner = s.machines[max(0, slices.IndexFunc(s.machines, func(c *collection) bool { return c.node.has(a.at) }))]
 	}
 	if owner == nil {
-		s.note(msg.Sprintf("%s was not used, because its node is in doubt and it differs from the nodes' files. Put the node's name into the file's name.", a.label))
+		s.note(msg.Sprintf("%s was not used, because its node is in doubt and it differs from the nodes' files. Put the node's name into the file's name.", inSentence(a.label)))
 		return
 	}
 	n := owner.node
@@ -205,9 +205,9 @@ func (s *sorter) place(a *attachment, owner *collection) {
 	case ReasonOf(err) == NotCollected && !slices.ContainsFunc(s.joined[n], func(o *attachment) bool { return o.at == a.at }):
 		s.joined[n] = append(s.joined[n], a)
 	case IsAbsent(err):
-		s.note(msg.Sprintf("%s was not used, because %s had no /%s when it was collected. To check the file, analyze it alone.", a.label, n.Name, a.at))
+		s.note(msg.Sprintf("%s was not used, because %s had no /%s when it was collected. To check the file, analyze it alone.", inSentence(a.label), n.Name, a.at))
 	default:
-		s.note(msg.Sprintf("%s differs from /%s of %s, which was read instead. To check the file, analyze it alone.", a.label, a.at, n.Name))
+		s.note(msg.Sprintf("%s differs from /%s of %s, which was read instead. To check the file, analyze it alone.", inSentence(a.label), a.at, n.Name))
 	}
 }
 
@@ -224,7 +224,7 @@ func (s *sorter) join(t tree, n *Node) {
 			n.loose = append(n.loose, "/"+at)
 		}
 		if s.in.expectFile(found{name: a.name, class: a.class, at: a.at}); a.class != classText { // which is named as not read, unless a check knows it
-			labels = append(labels, a.label)
+			labels = append(labels, inSentence(a.label))
 		}
 	}
 	if len(from) == 0 {

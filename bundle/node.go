@@ -139,7 +139,7 @@ func (l *layer) resolve(p string, follow bool) (string, entry, error) {
 			cur = strings.TrimPrefix(path.Dir("/"+cur), "/")
 			continue
 		}
-		next := path.Join(cur, c)
+		next := strings.TrimPrefix(cur+"/"+c, "/")
 		var err error
 		if e, err = l.tree.lstat(next); err != nil {
 			return next, e, &lookupError{parent: cur, wanted: path.Join(append([]string{next}, todo...)...), last: len(todo) == 0, err: err}

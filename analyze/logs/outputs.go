@@ -123,6 +123,9 @@ func transcriptOf(f *bundle.File) *transcript.Transcript {
 // runsServer matches k3s, RKE2 or k0s in the foreground.
 var runsServer = lazyregexp.New(`^\S*(?:k3s|rke2|k0s) (?:--\S+ )*(?:server|controller)(?: |$)`)
 
+// showsEvents matches the commands of kubectl that print Events.
+var showsEvents = lazyregexp.New(`\b(?:ev|events?|describe)\b`)
+
 // tellOutput says whose log an output is: by its command, else by the name of the file, and by its lines.
 func tellOutput(f *bundle.File, o *transcript.Output) (s Stream, ok bool) {
 	s = Stream{Attempt: -1, OnHost: true, Text: logtext.Of(o), client: o.IsClient(), retried: o.Retried, ran: o.Date}
@@ -139,6 +142,9 @@ func tellOutput(f *bundle.File, o *transcript.Output) (s Stream, ok bool) {
 	switch shown := cmp.Or(named(o.Text), named(o.Container)); {
 	case o.Program == "kubectl" && !o.ShowsLog && !slices.ContainsFunc(lines, hasTime):
 		s.Program, s.Component, s.OnHost = signature.Events, signature.Events.String(), false
+		if !showsEvents.MatchString(o.Text) {
+			s.Component = o.Program
+		}
 		return s, true
 	case s.client:
 	case o.ShowsLog && shown != 0:

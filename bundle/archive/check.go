@@ -2,6 +2,7 @@ package archive
 
 import (
 	"archive/tar"
+	"bytes"
 	"compress/gzip"
 	"crypto/sha256"
 	"encoding/hex"
@@ -40,6 +41,9 @@ type Verification struct {
 
 	// The paths of the entries that differ from the manifest, that it does not list, and that only it has.
 	Changed, Added, Removed []string
+
+	// Shortfalls are the sources that make the bundle Degraded.
+	Shortfalls []Result
 }
 
 // Detail is one line about the state.
@@ -86,7 +90,7 @@ func (c *Checker) problem(s State, format string, args ...any) {
 }
 
 // Entry judges one header. It reports whether the content is to be kept whole
-// and given to Sum: true for HEADER and MANIFEST.
+// and given to Sum: true for HEADER, MANIFEST and a COLLECT.jsonl of a usual size.
 func (c *Checker) Entry(h *tar.Header) (keep bool) {
 	c.n++
 	if c.n == 1 && h.Name != HeaderPath {
@@ -101,7 +105,7 @@ func (c *Checker) Entry(h *tar.Header) (keep bool) {
 	if why := foreignHeader(h); why != "" {
 		c.problem(Altered, "%.100q: %s", h.Name, why)
 	}
-	return h.Name == HeaderPath || h.Name == ManifestPath
+	return h.Name == HeaderPath || h.Name == ManifestPath || h.Name == CollectPath && h.Size <= 1<<20
 }
 
 // foreignHeader says what in h coldplane never writes.
@@ -137,6 +141,13 @@ func (c *Checker) Sum(name, sum string, size int64, content []byte) {
 			return
 		}
 		c.v.Header = &h
+	case CollectPath:
+		for line := range bytes.Lines(content) {
+			var r Result
+			if json.Unmarshal(line, &r) == nil && r.degrades() && len(c.v.Shortfalls) < maxProblems {
+				c.v.Shortfalls = append(c.v.Shortfalls, r)
+			}
+		}
 	case ManifestPath:
 		c.manifest = slices.Clip(content)
 		if c.manifest == nil {

@@ -228,13 +228,14 @@ func (w *Writer) Result(r Result) {
 
 // Status returns the status that the results so far amount to.
 func (w *Writer) Status() Status {
-	for _, r := range w.results {
-		switch r.Outcome {
-		case Partial, Failure, TimedOut:
-			return Degraded
-		}
+	if slices.ContainsFunc(w.results, Result.degrades) {
+		return Degraded
 	}
 	return Complete
+}
+
+func (r Result) degrades() bool {
+	return r.Outcome == Partial || r.Outcome == Failure || r.Outcome == TimedOut
 }
 
 // Close writes COLLECT.jsonl and MANIFEST and ends the stream. It returns the

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"coldplane/report"
+	"coldplane/report/internal/brief"
 )
 
 // plan writes the checklist of a pre-upgrade audit.
@@ -18,7 +19,7 @@ func (p *printer) plan() {
 	if from == "" {
 		from = "?"
 	}
-	p.line("%s → %s: **%s**. %s", prose(from), prose(pl.To()), prose(strings.ToUpper(p.say.T(pl.Outcome()))), prose(pl.Summary))
+	p.line("%s → %s: **%s**. %s", prose(from), prose(pl.To()), prose(strings.ToUpper(p.say.T(pl.Outcome()))), prose(brief.PlanDetail(pl, p.say)))
 	if len(pl.First) > 0 {
 		p.head(p.say.T("Before you begin"))
 		p.steps(pl.First)

@@ -15,8 +15,8 @@ const (
 
 var (
 	// word matches a run of ASCII, so that a Korean particle stays outside a code span.
-	// A command in backticks is one word, and so is "-o wide".
-	word = lazyregexp.New("`[^`]+`[!-~]*|" + `(?:\(?-o )?[!-~]+`)
+	// A command in backticks is one word, and so are "-o wide" and a quoted file name with spaces.
+	word = lazyregexp.New("`[^`]+`[!-~]*|" + `"[\w./'-]+(?: [\w./'-]+)+\.[a-z]{2,4}"[!-~]*|(?:\(?-o )?[!-~]+`)
 	// literal matches the words that are code. They include all that a ticket system would link,
 	// because a backslash stops neither a mention nor an autolink.
 	literal = lazyregexp.New(`^-[-A-Za-z]|.=|=.` + // a flag or a setting

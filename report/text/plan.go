@@ -18,7 +18,7 @@ func (p *printer) plan() {
 	if from == "" {
 		from = "?"
 	}
-	p.para(2, safe("  "), fmt.Sprintf("%s → %s: %s. %s", from, pl.To(), strings.ToUpper(p.say.T(pl.Outcome())), pl.Summary))
+	p.para(2, safe("  "), fmt.Sprintf("%s → %s: %s. %s", from, pl.To(), strings.ToUpper(p.say.T(pl.Outcome())), brief.PlanDetail(pl, p.say)))
 	p.planFindings(p.say.T("Blocks the upgrade"), pl.Blockers)
 	p.planFindings(p.say.T("Warnings"), pl.Warnings)
 	if len(pl.First) > 0 {

@@ -230,12 +230,13 @@ func (j *judgement) restarted(e *ending, run process.Run) {
 		over.clause = msg.Sprintf("Its previous run exited (code %d)", code)
 	}
 	unsettled := many && recent && j.node.Judge.MayCrashAgain(j.status.Component, e.reason)
+	gotFurther := run.Ready() && e.run.Log != nil && e.run.Log.Started && !e.run.Ready() // what fails now is something else
 	switch byDesign := e.reason == reason.LeaseLost || e.reason == reason.Stopped; {
 	case j.status.Restarting && !byDesign:
 		j.report(down(j.status.Component), looping, e, time.Time{})
 	case unsettled && !byDesign:
 		j.report(report.High, looping, e, time.Time{})
-	case j.status.Broken() && recent && e.reason != reason.Stopped, unsettled && e.reason == reason.LeaseLost:
+	case j.status.Broken() && recent && !gotFurther && e.reason != reason.Stopped, unsettled && e.reason == reason.LeaseLost:
 		j.report(report.Medium, looping, e, time.Time{})
 	case e.reason == reason.Stopped && restarts < j.p.Least("repeats"): // by reboots and maintenance
 	// Restarts in a pod older than a day say nothing of today.

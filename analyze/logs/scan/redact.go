@@ -5,6 +5,8 @@ import (
 	"strings"
 	"sync/atomic"
 
+	"github.com/cespare/xxhash/v2"
+
 	"coldplane/analyze/logs/logline"
 	"coldplane/bundle/redact"
 )
@@ -14,7 +16,7 @@ import (
 
 // Redact overwrites what looks like a secret in a piece of a log line, as the collector does.
 func Redact(s string) string {
-	slot := &recent[len(s)%len(recent)]
+	slot := &recent[xxhash.Sum64String(s)%uint64(len(recent))]
 	pair := slot.Load()
 	if pair == nil || pair[0] != s {
 		if pair = &[2]string{s, redact.String(s)}; len(s) <= keepRaw {
@@ -25,7 +27,7 @@ func Redact(s string) string {
 }
 
 // recent has some lines with their redaction. A line is redacted again for each of its parts that is kept.
-var recent [16]atomic.Pointer[[2]string]
+var recent [64]atomic.Pointer[[2]string]
 
 // redactPart redacts a part of a line, which may lack the name that marks a secret in the whole.
 func redactPart(part string, line []byte) string {

@@ -12,6 +12,9 @@ import (
 // maxSpells bounds the spells of the program's own errors in one stream, and as many of other owners.
 const maxSpells = 256
 
+// spellRaw is how many bytes a spell keeps of its line.
+const spellRaw = 2 << 10
+
 // A Spell is one streak of an error, at any time in the stream.
 type Spell struct {
 	streak.Streak
@@ -44,7 +47,7 @@ func (t *templates) begin(g *group, raw, ident []byte, number int, offset int64,
 		t.spells = t.spells[:maxSpells/2]
 	}
 	g.spell = &Spell{Streak: streak.At(at), Owner: g.owner}
-	g.spell.first.set(raw, ident, number, offset, at)
+	g.spell.first.set(raw[:min(len(raw), spellRaw)], ident, number, offset, at)
 	t.spells = append(t.spells, g.spell)
 }
 

@@ -15,12 +15,11 @@ import (
 	"coldplane/internal/model/syserr"
 )
 
-// Bounds of the error templates of one stream: about 1 MiB while it is read.
+// Bounds of the error templates of one stream: at most 4 MiB while it is read.
 const (
-	maxTemplates  = 128     // the one not seen for longest makes room
-	keepTemplates = 24      // in the result: the most recent
-	maxShapes     = 2048    // lines whose template is remembered by a hash
-	templateRaw   = 2 << 10 // bytes kept of the first and of the last line
+	maxTemplates  = 128  // the one not seen for longest makes room
+	keepTemplates = 24   // in the result: the most recent
+	maxShapes     = 2048 // lines whose template is remembered by a hash
 
 	// streakGap is the pause after which an error that comes again starts a new streak.
 	streakGap = 10 * time.Minute
@@ -66,7 +65,7 @@ type rawLine struct {
 }
 
 func (m *rawLine) set(raw, ident []byte, number int, offset int64, at time.Time) {
-	m.raw, m.ident = append(m.raw[:0], raw[:min(len(raw), templateRaw)]...), append(m.ident[:0], ident...)
+	m.raw, m.ident = append(m.raw[:0], raw[:min(len(raw), keepRaw)]...), append(m.ident[:0], ident...)
 	m.number, m.offset, m.at = number, offset, at
 }
 

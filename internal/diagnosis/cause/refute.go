@@ -26,7 +26,13 @@ func (c *search) refuted(a, b *Hypothesis) bool {
 	}
 	// One hint does not explain what is known and far graver.
 	hint := a.Confidence == report.Possible && b.Confidence != report.Possible && b.Impact > a.Impact+1
-	return hint || beganLater(a, b)
+	return hint || beganLater(a, b) || startedSince(a, b)
+}
+
+// startedSince reports an API server that has started since it waited for etcd, which it cannot with a lasting fault of that.
+func startedSince(a, b *Hypothesis) bool {
+	lasting := isOutage(a) && a.about(component.Etcd) && a.is(reason.Data, reason.Membership, reason.Config)
+	return lasting && b.Origin == Observer && b.about(component.APIServer) && b.waits() && b.EndedAt != nil
 }
 
 // ofAnotherKubelet reports a fault of one kubelet's own credentials, and a failure on another node.

@@ -62,11 +62,17 @@ func (c *search) sameFault(a, b *Hypothesis) bool {
 		return false
 	}
 	knowsWhichCopy := b.says(reason.FlagsDiffer) && a.says(reason.EncryptionKeyMissing) && a.Kind == report.Fault && citesFile(a, b)
-	if knowsWhichCopy || c.aboutSameNeed(a, b) {
+	if knowsWhichCopy || restates(b, a) || c.aboutSameNeed(a, b) {
 		return true
 	}
 	knowsMore := a.OfNeed || pinpoints(a)
 	return knowsMore && interprets(b, a)
+}
+
+// restates reports that b says only that a's component is down, by the very line in which a has found why.
+func restates(b, a *Hypothesis) bool {
+	sameLine := len(a.Evidence) == 1 && len(b.Evidence) == 1 && a.Evidence[0].Line > 0 && pointsAt(b, a.Evidence[0])
+	return sameLine && a.party() == b.party() && a.Kind == report.Fault && a.class().NamesCause() && b.is(reason.Unavailable, reason.Container)
 }
 
 // endpointFault: the endpoint was measured to fail, and a is a fault of its load balancer or VIP.

@@ -2,9 +2,12 @@ package observe
 
 import (
 	"cmp"
+	"runtime"
 	"slices"
 	"strings"
 	"time"
+
+	"golang.org/x/sync/errgroup"
 
 	"coldplane/analyze/logs"
 	"coldplane/analyze/logs/signature"
@@ -26,36 +29,41 @@ var (
 
 // Spells returns each spell of errors in a node's logs, whenever it was, except those of workloads.
 // writers are the programs that are wanted, with their components.
-func Spells(n *logs.Node, writers map[signature.Emitter]report.ComponentName) (out []Failure) {
-	total := 0
-	for _, s := range n.Streams {
-		if s.Result != nil {
-			total += len(s.Result.Spells)
+func Spells(n *logs.Node, writers map[signature.Emitter]report.ComponentName) []Failure {
+	byStream := make([][]Failure, len(n.Streams))
+	var g errgroup.Group
+	g.SetLimit(runtime.GOMAXPROCS(0))
+	for i, s := range n.Streams {
+		if s.Result != nil && s.SameAs == nil {
+			g.Go(func() error {
+				byStream[i] = spellsOf(n, s, writers)
+				return nil
+			})
 		}
 	}
-	out = slices.Grow(out, total)
-	for _, s := range n.Streams {
-		if s.Result == nil || s.SameAs != nil {
+	_ = g.Wait() // none fails
+	return slices.Concat(byStream...)
+}
+
+func spellsOf(n *logs.Node, s *logs.Stream, writers map[signature.Emitter]report.ComponentName) []Failure {
+	out := make([]Failure, 0, len(s.Result.Spells))
+	for _, spell := range s.Result.Spells {
+		if spell.Owner == owner.Workload {
 			continue
 		}
-		for _, spell := range s.Result.Spells {
-			if spell.Owner == owner.Workload {
-				continue
-			}
-			line := spell.Line()
-			by := cmp.Or(line.Signer, s.Program)
-			if writers[by] == "" {
-				continue
-			}
-			text := line.Text()
-			f := Failure{Node: n.Node.Name, Component: writers[by], Owner: spell.Owner, Error: syserr.Parse(text), Streak: spell.Streak, Text: text, Evidence: cite(s, line)}
-			if pod, ok := strings.CutPrefix(line.Pod, "kube-system/"); ok && by == signature.Kubelet && podStart.MatchString(text) && strings.HasPrefix(pod, string(component.Named(pod))+"-") {
-				f.Source, f.Component = FromStart, component.Named(pod)
-			} else if f.Owner == owner.Own && !f.Canceled {
-				f.Vital = f.isVital(by == signature.Scheduler && hadSynced(n, s, spell.First))
-			}
-			out = append(out, f)
+		line := spell.Line()
+		by := cmp.Or(line.Signer, s.Program)
+		if writers[by] == "" {
+			continue
 		}
+		text := line.Text()
+		f := Failure{Node: n.Node.Name, Component: writers[by], Owner: spell.Owner, Error: syserr.Parse(text), Streak: spell.Streak, Text: text, Evidence: cite(s, line)}
+		if pod, ok := strings.CutPrefix(line.Pod, "kube-system/"); ok && by == signature.Kubelet && podStart.MatchString(text) && strings.HasPrefix(pod, string(component.Named(pod))+"-") {
+			f.Source, f.Component = FromStart, component.Named(pod)
+		} else if f.Owner == owner.Own && !f.Canceled {
+			f.Vital = f.isVital(by == signature.Scheduler && hadSynced(n, s, spell.First))
+		}
+		out = append(out, f)
 	}
 	return out
 }

@@ -13,6 +13,7 @@ import (
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/event"
 	"coldplane/internal/model/health"
+	"coldplane/internal/model/syserr"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
@@ -176,12 +177,15 @@ func (l *Lane) paintErrors() {
 		main := b.Main()
 		l.paint(Span{Period: Period{main.First, b.To}, State: report.SpanFailing, Text: msg.Plain(main.Gist()), Evidence: b.Evidence()}, report.SpanWorking, report.SpanUnknown)
 		l.paint(Span{Period: Period{b.From, main.First}, State: report.SpanFailing, Text: msg.Plain(b.failures[0].Gist()), Evidence: b.Evidence()}, report.SpanWorking, report.SpanUnknown)
-		if l.logEndsIn(b.Period) {
+		if l.logEndsIn(b.Period) && !l.Host.wroteAfter(b) {
 			l.paint(Span{Period: Period{b.To, l.Host.To}, State: report.SpanUnknown, Text: LogEnds}, report.SpanWorking, report.SpanUnknown)
 		}
 	}
 	for _, f := range l.Host.Failures {
-		if waited := blockedFor(f); f.Component == l.Component && waited >= Shortest {
+		if f.Component != l.Component {
+			continue
+		}
+		if waited := blockedFor(f); waited >= Shortest {
 			l.paint(Span{Period: Around(f.First, waited, 0), State: report.SpanFailing, Text: WasBlocked, Evidence: []analyze.Evidence{f.Evidence}}, report.SpanWorking)
 		}
 	}
@@ -200,6 +204,12 @@ func (l *Lane) logEndsIn(errors Period) bool {
 	run, _ := s.Latest()
 	return s.Now().Source == health.Logs && run.Log != nil && l.Host.CollectedAt.IsZero() && !l.Host.At(run.Began()).After(errors.To) &&
 		!l.Host.At(run.Log.ReadyAt).After(errors.To) && l.Host.At(run.Log.Stream.Result.Last).Sub(errors.To) <= Retry
+}
+
+// wroteAfter reports writes that a full etcd refused, and a Lease that was acquired after them.
+func (n *Host) wroteAfter(b Burst) bool {
+	at, ok := n.Logs.LastEvent(signature.ControllerManager|signature.Scheduler, event.LeaseAcquired)
+	return ok && b.Main().Step == syserr.Storage && n.At(at.Time).After(b.Main().Last)
 }
 
 // paintElections paints the times in which an etcd member had no leader.

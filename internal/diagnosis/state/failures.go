@@ -25,17 +25,22 @@ func (n *Host) datedFailures() (out []observe.Failure) {
 		writers[Emitter(p)] = p
 	}
 	spells := observe.Spells(n.Logs, writers)
-	out = slices.Grow(out, len(spells))
-	for _, f := range spells {
+	order := make([]*observe.Failure, 0, len(spells)) // a Failure is too large to sort in place
+	for i := range spells {
+		f := &spells[i]
 		f.First, f.Last = n.At(f.First), n.At(f.Last)
 		if f.Vital && f.Beats == 1 && f.Pause > Retry { // it was tried in between, and succeeded
-			first := f
+			first := *f
 			first.Last, f.First = f.First, f.Last
-			out = append(out, first)
+			order = append(order, &first)
 		}
-		out = append(out, f)
+		order = append(order, f)
 	}
-	slices.SortStableFunc(out, func(a, b observe.Failure) int { return a.First.Compare(b.First) })
+	slices.SortStableFunc(order, func(a, b *observe.Failure) int { return a.First.Compare(b.First) })
+	out = slices.Grow(out, len(order))
+	for _, f := range order {
+		out = append(out, *f)
+	}
 	return out
 }
 

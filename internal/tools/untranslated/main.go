@@ -18,7 +18,7 @@ import (
 
 // product is the directories whose texts can stand in a report, or in the translated output of another command.
 var product = []string{"analyze", "bundle", "internal", "report", "rules",
-	"cmd/coldplane/internal/fleet/fleetreport", "cmd/coldplane/internal/logs", "cmd/coldplane/internal/rescue", "cmd/coldplane/internal/timeline"}
+	"cmd/coldplane/internal/cli", "cmd/coldplane/internal/fleet/fleetreport", "cmd/coldplane/internal/logs", "cmd/coldplane/internal/rescue", "cmd/coldplane/internal/timeline"}
 
 func main() {
 	log.SetFlags(0)

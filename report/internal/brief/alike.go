@@ -34,12 +34,3 @@ func (b *Brief) withAlike(l *lister) {
 		b.Hints = append(b.Hints, Hint(l.r, l.say.T("All certificates"), "certs"))
 	}
 }
-
-// restates reports a fault of the same component that rests on nothing but the root's own log line.
-func restates(f, root *report.Finding) bool {
-	if f == nil || f.Kind != report.Fault || f.Node != root.Node || f.Component != root.Component || len(f.Evidence) != 1 || len(root.Evidence) != 1 {
-		return false
-	}
-	a, b := f.Evidence[0], root.Evidence[0]
-	return a.Line > 0 && a.Line == b.Line && a.Path == b.Path
-}

@@ -98,7 +98,7 @@ func Of(r *report.Report, say *words.Words) *Brief {
 	if b.Root != nil && !b.Past {
 		var caused []string
 		for _, link := range r.Verdict.Chain {
-			if caused = append(caused, link.Finding); link.Rule == report.LinkSameFault || restates(r.Find(link.Finding), b.Root) {
+			if caused = append(caused, link.Finding); link.Rule == report.LinkSameFault {
 				l.listed[link.Finding] = true
 			}
 		}

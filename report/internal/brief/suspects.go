@@ -110,7 +110,9 @@ func trigger(r *report.Report, say *words.Words, start time.Time) string {
 func (b *Brief) background(r *report.Report, say *words.Words) {
 	worthALine := func(f report.Failure) bool {
 		const burst = 10 * time.Second
-		return f.Disposition == report.FailureShown && (!r.SeenWorking() || f.Last.Sub(f.First) > burst)
+		o := LastIncident(r)
+		told := o != nil && o.Cause != nil && o.To != nil && !f.First.Before(o.From) && !f.Last.After(*o.To)
+		return f.Disposition == report.FailureShown && !told && (!r.SeenWorking() || f.Last.Sub(f.First) > burst)
 	}
 	if i := slices.IndexFunc(r.Verdict.Failures, worthALine); i >= 0 {
 		f := r.Verdict.Failures[i]

@@ -2,6 +2,7 @@ package digest
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 
 	"coldplane/report"
@@ -67,25 +68,30 @@ func (d writer) finding(f *report.Finding) string {
 	return join(prose(f.Message), doubt, d.say.Grounds(f.Grounds), "("+prose(label)+")") + from(f.Evidence...)
 }
 
-// otherFindings has the gravest first, and what several nodes have in common last.
+// otherFindings has the gravest first, and what several nodes have in common once.
 func (d writer) otherFindings() *section {
 	s, root := list(d.say.T("Other findings"), 3), brief.Of(d.Report, d.say).Root
-	var distinct, repeated []report.Finding
-	seen := map[string]bool{}
+	var distinct []report.Finding
+	also := map[string][]string{}
 	for _, f := range d.Findings {
 		matters := f.Severity.AtLeast(report.Medium) || f.Kind != report.Risk && f.Severity.AtLeast(report.Low)
 		suspect := slices.ContainsFunc(d.Verdict.SuspectFindings, func(s report.SuspectFinding) bool { return s.Finding == f.ID })
 		switch {
 		case !matters, suspect, root != nil && f.ID == root.ID:
-		case seen[f.Message]:
-			repeated = append(repeated, f)
+		case also[f.Message] != nil:
+			also[f.Message] = append(also[f.Message], from(f.Evidence...))
 		default:
-			distinct, seen[f.Message] = append(distinct, f), true
+			distinct, also[f.Message] = append(distinct, f), []string{}
 		}
 	}
 	slices.SortStableFunc(distinct, func(a, b report.Finding) int { return b.Severity.Rank() - a.Severity.Rank() })
-	for _, f := range append(distinct, repeated...) {
-		s.add(d.finding(&f))
+	for _, f := range distinct {
+		const mostPlaces = 4
+		places := also[f.Message]
+		if len(places) > mostPlaces {
+			places = append(places[:mostPlaces], " (+"+strconv.Itoa(len(places)-mostPlaces)+")")
+		}
+		s.add(d.finding(&f) + strings.Join(places, ""))
 	}
 	return s
 }

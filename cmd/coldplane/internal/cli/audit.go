@@ -54,7 +54,7 @@ Exit codes:
 	fs := c.Flags()
 	fs.StringVarP(&f.output, "output", "o", "text", "output format: "+strings.Join(auditview.Formats(), ", "))
 	fs.StringVar(&f.out, "out", "", "write the output to this file instead of stdout")
-	fs.StringSliceVar(&f.terms.Verbs, "verb", nil, "show only these verbs, e.g. create,patch (delete includes deletecollection)")
+	fs.StringSliceVar(&f.terms.Verbs, "verb", nil, "show only these verbs, e.g. create,patch (delete includes deletecollection and evictions)")
 	fs.StringSliceVar(&f.terms.Resources, "resource", nil, "show only these resources, e.g. ns, secret, deployments.apps, pods/exec")
 	fs.StringSliceVar(&f.terms.Names, "name", nil, "show only objects with these names")
 	fs.StringSliceVarP(&f.terms.Namespaces, "namespace", "n", nil, "show only these namespaces")

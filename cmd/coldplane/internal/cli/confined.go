@@ -11,6 +11,8 @@ import (
 
 	"coldplane/bundle"
 	"coldplane/cmd/coldplane/confine"
+	"coldplane/internal/text/msg"
+	"coldplane/report/words"
 )
 
 // A child is what a process knows that runs as a confined child.
@@ -132,7 +134,7 @@ func (e *env) enter(g *globals, inputs []string, outs ...*target) {
 	level := confine.Enter(p)
 	g.logger(e).Info("confined", "level", level.String(), "memory", size.format(g.limits.of("memory")), "cpu", duration.format(g.limits.of("cpu")))
 	if e.root && !g.quiet && !slices.ContainsFunc(inputs, isRoot) {
-		e.warn("running as root. Use an unprivileged user to read files from others")
+		e.warn(words.For(g.lang.code).Text(msg.Text("running as root. Use an unprivileged user to read files from others")))
 	}
 }
 

@@ -328,6 +328,9 @@ func printVerification(e *env, p string, v *archive.Verification) {
 	if m := v.Manifest; m != nil {
 		fmt.Fprintf(e.out, "  status       %s, %d entries, %s\n", m.Status, m.Totals.Entries, bundle.FormatBytes(m.Totals.Bytes))
 	}
+	for _, r := range v.Shortfalls {
+		fmt.Fprintf(e.out, "  %-12s %s\n", r.Outcome, report.Visible(r.Source+": "+cmp.Or(r.Error, cmp.Or(r.Notes...)), 300))
+	}
 	if v.Fingerprint != "" {
 		fmt.Fprintf(e.out, "  fingerprint  %s\n", v.Fingerprint)
 	}

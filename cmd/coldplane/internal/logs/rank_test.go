@@ -57,7 +57,7 @@ func TestRanking(t *testing.T) {
 		}, Query{}, []string{"new 2 [cp1] Error: odd", "new 20 [cp1] watch" + refused}},
 		"a unit exits with a warning": {map[string]string{
 			"nodes/cp1/journal/kubelet.log": unitLine(1, "kubelet[5]", klog(1, "W", "odd")) + unitLine(1, "systemd[1]", "kubelet.service: Failed"),
-		}, Query{}, []string{"new 1 [cp1] odd", "stopped 1 [cp1] kubelet.service: Failed"}},
+		}, Query{}, []string{"new 1 [cp1] odd", "new 1 [cp1] kubelet.service: Failed"}},
 	} {
 		s := open(t, c.files)
 		var got []string

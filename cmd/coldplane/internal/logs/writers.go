@@ -73,7 +73,7 @@ func (p *program) writerOf(f *file, pid int, at time.Time) *writer {
 		}
 	}
 	w := &writer{key: k, file: f}
-	w.Log = &nodelogs.Run{Stream: f.Stream, Program: f.Program, From: at, To: at, Started: pid != 0 || f.Attempt >= 0}
+	w.Log = &nodelogs.Run{Stream: f.Stream, Program: f.Program, From: at, To: at, Started: pid > 1 || f.Attempt >= 0}
 	p.writers = append(p.writers[max(0, len(p.writers)+1-maxRuns):], w)
 	return w
 }
@@ -126,6 +126,7 @@ func (p *program) close() {
 		}
 		p.Runs = append(p.Runs, &w.Run)
 	}
+	p.Excerpt = p.latest().file.Saved()
 }
 
 func (p *program) latest() *writer { return p.writers[len(p.writers)-1] }

@@ -108,7 +108,7 @@ func TestText(t *testing.T) {
 	again := r.Timeline[2]
 	again.Time = again.Time.Add(time.Minute)
 	r.Timeline = slices.Insert(r.Timeline, 3, again)
-	if got := written(t, Filter{Zone: time.FixedZone("KST", 9*3600)}, r, "text", 0); !strings.Contains(got, "TIME (KST)") || !strings.Contains(got, "c (2 times) (until 2026-05-12 17:01:00+09:00)") {
+	if got := written(t, Filter{Zone: time.FixedZone("KST", 9*3600)}, r, "text", 0); !strings.Contains(got, "TIME (KST)") || !strings.Contains(got, "c (2 times) (until 2026-05-12 17:01:00 KST)") {
 		t.Errorf("a repeat in another zone:\n%s", got)
 	}
 }

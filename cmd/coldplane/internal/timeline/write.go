@@ -61,7 +61,10 @@ func (t *Timeline) rows() []report.Event {
 
 // cells are an event's time, node, component and text.
 func (t *Timeline) cells(e report.Event) [4]string {
-	const withZone = time.DateTime + "Z07:00"
+	withZone := time.DateTime + " MST"
+	if t.zone == time.UTC {
+		withZone = time.DateTime + "Z"
+	}
 	text := string(redact.Display([]byte(e.Text)))
 	if e.Until != nil && e.Change != nil {
 		text = t.say(msg.Sprintf("%s (by %s)", text, e.Until.In(t.zone).Format(withZone)))

@@ -9,6 +9,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/diagnosis/observe/streak"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/event"
 	"coldplane/internal/model/reason"
 )
 
@@ -181,7 +182,13 @@ func (j *Judge) AtBoot(e Error) bool {
 
 func (j *Judge) succeeded(e Error) bool {
 	at, ok := j.Logs.Last(0, e.Until...)
-	return ok && e.precedes(at)
+	return ok && e.precedes(at) || e.Reason == reason.QuotaExceeded && j.wroteAfter(e)
+}
+
+// wroteAfter reports that a Lease was acquired after an error, which takes a write to etcd.
+func (j *Judge) wroteAfter(e Error) bool {
+	at, ok := j.Logs.LastEvent(signature.ControllerManager|signature.Scheduler, event.LeaseAcquired)
+	return ok && !e.Last.IsZero() && at.Stream.Result.ZoneAssumed == e.Stream.Result.ZoneAssumed && e.precedes(at)
 }
 
 // gotFurther reports that the program became ready after the error and has not repeated it, or

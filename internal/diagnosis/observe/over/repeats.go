@@ -59,10 +59,18 @@ func (j *Judge) Refutes(c report.ComponentName, s *logs.Stream, t scan.Template)
 	e.Reason, e.Component, e.Retried = syserr.Classify(text).Reason, c, true
 	// kube-apiserver speaks gRPC to etcd, so an error with a URL is about a kubelet or an extension.
 	elsewhere := c == component.APIServer && strings.Contains(text, `"https://`)
-	if !elsewhere && j.providerReturned(e) || j.localAPIReturned(e, text) {
+	if !elsewhere && j.providerReturned(e) || j.localAPIReturned(e, text) || j.wonElection(e, t.Last.Caller) {
 		return true
 	}
 	return j.Of(e).Over()
+}
+
+// wonElection reports an error of the leader election, after which its program has acquired the Lease.
+func (j *Judge) wonElection(e Error, caller string) bool {
+	if !strings.HasPrefix(caller, "leaderelection.go") || e.Component == component.Server { // that holds several
+		return false
+	}
+	return slices.ContainsFunc(j.Logs.Events(e.Program, event.LeaseAcquired), func(at logs.At) bool { return at.Stream == e.Stream && e.precedes(at) })
 }
 
 // paused reports that an error has fallen out of its rhythm.

@@ -3,6 +3,8 @@ package table
 import (
 	"cmp"
 	"slices"
+	"strconv"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -91,7 +93,7 @@ func (g *grid) probes(c *analyze.Ctx, n *bundle.Node) {
 		r := t.Rungs[j]
 		cell, text := report.Alive, msg.Sprintf("%s responded in %d ms", t.URL, r.LatencyMS)
 		if !r.OK {
-			cell, text = report.Dead, msg.Sprintf("%s: %s", t.URL, msg.Sentences(status(r.Status), msg.Plain(r.Error)))
+			cell, text = report.Dead, msg.Sprintf("%s: %s", t.URL, probeFailure(r))
 		}
 		if r.Denied() && r.Step != "get" {
 			cell = report.NotKnown
@@ -121,11 +123,11 @@ func (g *grid) serviceProbes(c *analyze.Ctx, n *bundle.Node) {
 	}
 }
 
-func status(code int) msg.Text {
-	if code == 0 {
-		return msg.Text("no response")
+func probeFailure(r hostfacts.Rung) msg.Text {
+	if r.Status == 0 {
+		return msg.Sprintf("%s (%s)", msg.Text("no response"), r.Error)
 	}
-	return msg.Sprintf("HTTP %d", code)
+	return msg.Sentences(msg.Sprintf("HTTP %d", r.Status), msg.Plain(strings.TrimPrefix(r.Error, strconv.Itoa(r.Status)+" ")))
 }
 
 // members adds every etcd member, also those whose node is not in the evidence.

@@ -15,3 +15,4 @@
 "the kubelet": "kubelet"
 "%s on %s": "%s(%s)"
 "0 s": "0초"
+"running as root. Use an unprivileged user to read files from others": "root로 실행 중입니다. 다른 사람이 보낸 파일은 일반 사용자로 읽으십시오"

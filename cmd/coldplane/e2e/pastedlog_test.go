@@ -1,0 +1,63 @@
+package e2e
+
+import (
+	"encoding/json"
+	"fmt"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"coldplane/bundle/bundletest"
+	"coldplane/report"
+)
+
+func TestAPastedExitIsToldOnce(t *testing.T) {
+	dir := t.TempDir()
+	bundletest.Write(t, dir, map[string]string{"paste.txt": `root@m1:~# kubectl get nodes
+The connection to the server 10.0.0.5:6443 was refused - did you specify the right host or port?
+root@m1:~# journalctl -u kubelet
+May 11 20:10:01 m1 kubelet[812]: E0511 20:10:01.123456     812 run.go:74] "command failed" err="failed to run Kubelet: running with swap on is not supported, please disable swap! or set --fail-swap-on flag to false"
+May 11 20:10:01 m1 systemd[1]: kubelet.service: Main process exited, code=exited, status=1/FAILURE
+`})
+	if _, out, _ := command(t, "analyze", dir); !strings.Contains(out, "[NOD104]") || strings.Contains(out, "NOD106") {
+		t.Errorf("analyze:\n%s", out)
+	}
+	if _, out, _ := command(t, "logs", dir, "--errors"); !strings.Contains(out, "kubectl on m1: The connection") || strings.Contains(out, "have stopped") {
+		t.Errorf("logs:\n%s", out)
+	}
+}
+
+func TestALaterLogBesideTheBundles(t *testing.T) {
+	dir := t.TempDir()
+	bundletest.Write(t, dir, map[string]string{"cp1 api log.txt": "E1226 11:10:01.123456       1 status.go:71] apiserver received an error that is not an metav1.Status: etcdserver: request timed out\n"})
+	inputs := []string{corpusDir + "/member-corrupt", filepath.Join(dir, "cp1 api log.txt")}
+	if _, out, _ := command(t, append([]string{"timeline", "--summary"}, inputs...)...); !strings.Contains(out, "The API is down on 1 of 3 servers") {
+		t.Errorf("timeline:\n%s", out)
+	}
+	if _, out, _ := command(t, append([]string{"analyze", "-o", "digest"}, inputs...)...); !strings.Contains(out, "\"`cp1 api log.txt`\"") {
+		t.Errorf("digest:\n%s", out)
+	}
+}
+
+// The error stands at the end of a line of 3 KiB.
+func TestALaterWriteEndsTheErrorsOfAFullEtcd(t *testing.T) {
+	line := func(level string, second int, text string) string {
+		return fmt.Sprintf("2026-05-12T09:29:%02d.000000000Z stderr F %s0512 09:29:%02[1]d.000000       1 a.go:1] %[3]s\n", second, level, text)
+	}
+	refused := `"Failed to sync" err="patch ` + strings.Repeat("spec ", 600) + `of a pod: etcdserver: mvcc: database space exceeded"`
+	for acquired, want := range map[int]report.Dismissal{5: "", 42: report.DismissedOver} {
+		dir := t.TempDir()
+		bundletest.Write(t, dir, map[string]string{
+			"var/log/pods/kube-system_kube-controller-manager-cp1_u/kube-controller-manager/0.log": line("E", 10, refused) + line("E", 25, refused) + line("E", 40, refused),
+			"var/log/pods/kube-system_kube-scheduler-cp1_u/kube-scheduler/0.log":                   line("I", acquired, "successfully acquired lease kube-system/kube-scheduler"),
+		})
+		_, out, _ := command(t, "analyze", dir, "-o", "json")
+		var r report.Report
+		if err := json.Unmarshal([]byte(out), &r); err != nil {
+			t.Fatal(err)
+		}
+		if f := r.Verdict.Failures; len(f) != 1 || f[0].Dismissal != want || !strings.HasSuffix(f[0].Text, "space exceeded") {
+			t.Errorf("acquired at second %d: %+v", acquired, f)
+		}
+	}
+}
