@@ -49,11 +49,11 @@ demo: build ## analyze a sample incident
 
 # A test that is slow by nature, such as one that waits for real servers, is named TestSlow… or FuzzSlow….
 # -count=1 turns off Go's cache of results, whose record of every file opened slows the tests down.
-# `make lint` runs all of vet.
+# `make lint` runs all of vet. The two longest packages go first, so that no core idles at the end.
 SLOW := '^(Test|Fuzz)Slow'
 TEST := $(GO) test -count=1 -vet=off -timeout 30m
 test: ## run the tests that need no root and no real servers
-	$(TEST) -skip $(SLOW) ./...
+	$(TEST) -skip $(SLOW) ./cmd/coldplane/e2e ./rules ./...
 	cd lab && $(TEST) ./...
 	cd release && $(TEST) ./...
 

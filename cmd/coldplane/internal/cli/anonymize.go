@@ -35,7 +35,7 @@ func (a *anonymizer) register(c *cobra.Command) {
 	c.Flags().BoolVar(&a.on, "anonymize", false, "replace names, addresses and IDs with pseudonyms, for sharing in public")
 	c.Flags().StringSliceVar(&a.words, "anonymize-words", nil, "with --anonymize, also replace these words, e.g. acme,billing (repeatable or comma-separated)")
 	c.Flags().StringVar(&a.mapFile, "map", "", "with --anonymize, write the pseudonyms and their originals to this file (CSV, mode 0600)")
-	_ = c.RegisterFlagCompletionFunc("anonymize-words", cobra.NoFileCompletions) // the flag exists
+	offer(c, "anonymize-words")
 }
 
 // open checks the flags and opens the map, which the sandbox would not allow later.

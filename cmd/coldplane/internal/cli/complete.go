@@ -5,13 +5,21 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"coldplane/internal/evidence/kubetypes"
 	"coldplane/report/formats"
 	"coldplane/rules"
 )
 
-// completeFlags makes shells complete -o and --rules in c and its subcommands.
+const offeredValues = "coldplane_offered_values"
+
+// offer makes shells complete a flag with some values, and not with files.
+func offer(c *cobra.Command, flag string, values ...string) {
+	_ = c.Flags().SetAnnotation(flag, offeredValues, values) // the flag exists
+}
+
+// completeFlags makes shells complete the flags of c and its subcommands. cobra never frees what is registered.
 func completeFlags(c *cobra.Command) {
 	// Registering fails only for a flag that is missing or has a function already.
 	if f := c.LocalFlags().Lookup("output"); f != nil {
@@ -19,6 +27,11 @@ func completeFlags(c *cobra.Command) {
 			_ = c.RegisterFlagCompletionFunc(f.Name, completeFormats(names))
 		}
 	}
+	c.LocalFlags().VisitAll(func(f *pflag.Flag) {
+		if values, ok := f.Annotations[offeredValues]; ok {
+			_ = c.RegisterFlagCompletionFunc(f.Name, completeList(values...))
+		}
+	})
 	if c.LocalFlags().Lookup("rules") != nil {
 		_ = c.RegisterFlagCompletionFunc("rules", completeRules)
 	}

@@ -92,11 +92,10 @@ func newLogs(e *env, g *globals) *cobra.Command {
 	f.registerZone(c)
 	f.register(c)
 	f.anon.register(c)
-	// Registering fails only for a flag that is missing.
-	_ = c.RegisterFlagCompletionFunc("level", completeList(logs.Levels...))
-	_ = c.RegisterFlagCompletionFunc("component", completeList("containerd", "etcd", "kernel", "kube-apiserver", "kube-controller-manager", "kube-scheduler", "kubelet", "systemd"))
+	offer(c, "level", logs.Levels...)
+	offer(c, "component", "containerd", "etcd", "kernel", "kube-apiserver", "kube-controller-manager", "kube-scheduler", "kubelet", "systemd")
 	for _, name := range []string{"grep", "context", "rows", "node", "since", "until", "as-of"} {
-		_ = c.RegisterFlagCompletionFunc(name, cobra.NoFileCompletions)
+		offer(c, name)
 	}
 	return c
 }

@@ -13,7 +13,7 @@ type periodFlags struct{ asOf, since, until, zone string }
 
 func (f *periodFlags) registerZone(c *cobra.Command) {
 	c.Flags().StringVar(&f.zone, "timezone", "UTC", "read and show times in this zone: local, a name such as Asia/Seoul, or an offset such as +09:00")
-	_ = c.RegisterFlagCompletionFunc("timezone", completeList("UTC", "local")) // the flag exists
+	offer(c, "timezone", "UTC", "local")
 }
 
 // A period is their values.

@@ -48,6 +48,9 @@ func run(ctx context.Context, e *env, args []string) int {
 	if e.plugin {
 		nameAsPlugin(root)
 	}
+	if slices.Contains(args, cobra.ShellCompRequestCmd) || slices.Contains(args, cobra.ShellCompNoDescRequestCmd) {
+		completeFlags(root)
+	}
 	e.args = args
 	root.SetArgs(subcommandFirst(root, args))
 	err := root.ExecuteContext(ctx)
@@ -113,7 +116,6 @@ server and never modifies its inputs.
 	}
 	inConfinement(root, e, g)
 	plainBools(root)
-	completeFlags(root)
 	help := root.HelpFunc()
 	root.SetHelpFunc(func(c *cobra.Command, args []string) {
 		plainBools(c) // cobra adds help and completion later
