@@ -8,9 +8,11 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"time"
 
 	"coldplane/bundle/archive"
 	"coldplane/bundle/decode/unpack"
+	"coldplane/internal/text/lazyregexp"
 	"coldplane/internal/text/msg"
 )
 
@@ -21,6 +23,8 @@ type attachment struct {
 	class   class
 	at      string // where a node keeps it
 	text    []byte // its beginning
+
+	outdated bool // by the measurements of every bundle that it may belong to
 }
 
 // maxCompared is the size up to which a file is compared as text. A larger copy must have the same bytes.
@@ -110,6 +114,23 @@ func (a *attachment) isUndatedOutput() bool {
 	return a.class == classLog && len(a.text) < maxCompared && isOutput.Match(a.text) && !saysWhen.Match(a.text)
 }
 
+var (
+	// measuredOutput finds what etcdctl and crictl print, which the collector asks for too.
+	measuredOutput = lazyregexp.New(`(?m)^CONTAINER(?: ID)? +IMAGE|^\| +(?:ENDPOINT|ID) +\||, (?:un)?started, |^\S+ is (?:un)?healthy: |^memberID:\d`)
+	timeOfDay      = lazyregexp.New(`(?:\d{4}-\d\d-\d\dT|\b)\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d:?\d\d)?`)
+)
+
+// outdatedBy reports such output in a text that has no time, or only times before a collection.
+func (a *attachment) outdatedBy(c *collection) bool {
+	if a.class != classLog || len(a.text) >= maxCompared || !c.measured() || !measuredOutput.Match(a.text) {
+		return false
+	}
+	return !slices.ContainsFunc(timeOfDay.FindAllStringSubmatch(string(a.text), -1), func(m []string) bool {
+		at, err := time.Parse("2006-01-02T150405Z0700", strings.ReplaceAll(m[0], ":", ""))
+		return err != nil || at.After(c.at)
+	})
+}
+
 // with calls f with a file of the parcel. It is false for one that cannot be read, which the survey names.
 func (s *sorter) with(name string, e entry, f func(*attachment) bool) bool {
 	if !e.mode.IsRegular() || e.cut != "" {
@@ -168,7 +189,9 @@ func (s *sorter) take(a *attachment) bool {
 	if a.class == classLog && s.op.hostsIn(a.content) != nil { // the survey splits it by host
 		return false
 	}
-	switch owner, other := s.ownerOf(a); {
+	owner, other := s.ownerOf(a)
+	a.outdated = s.where(func(c *collection) bool { return c == cmp.Or(owner, c) && !a.outdatedBy(c) }) == nil
+	switch {
 	case other != "" && (a.class == classText || !a.nested && a.class == classLog):
 		return false
 	case other != "":
@@ -222,6 +245,10 @@ func (s *sorter) join(t tree, n *Node) {
 		}
 		if from[at] = a.name; a.class == classLog {
 			n.loose = append(n.loose, "/"+at)
+		}
+		if a.outdated {
+			n.outdated = append(n.outdated, "/"+at)
+			s.note(msg.Sprintf("Only the errors in %s were used, because the bundles have their own measurements and nothing shows that it is newer.", inSentence(a.label)))
 		}
 		if s.in.expectFile(found{name: a.name, class: a.class, at: a.at}); a.class != classText { // which is named as not read, unless a check knows it
 			labels = append(labels, inSentence(a.label))

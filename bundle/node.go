@@ -41,10 +41,11 @@ type Node struct {
 	// OrderInDoubt says that another input with the node's name may show a later state.
 	OrderInDoubt bool
 
-	filter  Filter // may be nil
-	layers  []*layer
-	loose   []string // origins of LooseLogs
-	backups []string // origins of Backups
+	filter   Filter // may be nil
+	layers   []*layer
+	loose    []string // origins of LooseLogs
+	outdated []string // those of them whose tables Saved leaves out
+	backups  []string // origins of Backups
 }
 
 // A layer is one input's contribution to a node.

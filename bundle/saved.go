@@ -3,6 +3,7 @@ package bundle
 import (
 	"bytes"
 	"iter"
+	"slices"
 	"strings"
 
 	"coldplane/bundle/decode/unpack"
@@ -55,7 +56,7 @@ func (n *Node) Saved() iter.Seq2[*File, []string] {
 		}
 		seen := map[string]bool{}
 		for _, f := range append(files, n.LooseLogs()...) {
-			if seen[f.Origin] || f.Size > maxSaved || f.Mode.IsDir() || !f.MayBeLog() {
+			if seen[f.Origin] || f.Size > maxSaved || f.Mode.IsDir() || !f.MayBeLog() || slices.Contains(n.outdated, f.Origin) {
 				continue
 			}
 			seen[f.Origin] = true

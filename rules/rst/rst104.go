@@ -12,6 +12,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/advice/look"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -70,8 +71,12 @@ func carriesAlarm(p *analyze.Pass) error {
 				if db.Saved() {
 					steps = slices.Insert(steps, 0, report.Step{Text: "Keep a snapshot without the alarm as your backup. The next steps are only for a cluster that was restored from this one."})
 				}
-				p.Report(analyze.Finding{Node: n, Subject: "alarm of member " + etcdstore.MemberID(a.MemberID), Severity: sev, Text: text, Fix: steps,
-					Evidence: []analyze.Evidence{analyze.See(db.AtKey("alarm/"+etcdstore.MemberID(a.MemberID), 0), "alarm "+a.Type)}})
+				f := analyze.Finding{Node: n, Subject: "alarm of member " + etcdstore.MemberID(a.MemberID), Severity: sev, Text: text, Fix: steps,
+					Evidence: []analyze.Evidence{analyze.See(db.AtKey("alarm/"+etcdstore.MemberID(a.MemberID), 0), "alarm "+a.Type)}}
+				if sev == report.Critical && a.Type == "NOSPACE" {
+					f.Kind, f.Component, f.Reason, f.Defect, f.Fix = report.Fault, component.EtcdCluster, reason.NoSpaceAlarm, defect.NoSpace{}, nil
+				}
+				p.Report(f)
 			}
 			if q := quota(p, n); db.Saved() && q != nil && s.Pages.DBSize >= q.Bytes && !q.Outgrown(s.Pages.DBSize) && s.PagesCounted() {
 				f := analyze.Finding{Node: n, Subject: "snapshot size", Severity: report.High,

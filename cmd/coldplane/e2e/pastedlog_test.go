@@ -61,3 +61,18 @@ func TestALaterWriteEndsTheErrorsOfAFullEtcd(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyANewerPasteOverridesABundle(t *testing.T) {
+	for date, want := range map[string]bool{"": false, "2026-01-01T09:00:00+09:00\n": false, "2027-06-01T00:00:00Z\n": true} {
+		dir := t.TempDir()
+		bundletest.Write(t, dir, map[string]string{"paste.txt": date + `root@cp1:~# kubectl create cm x
+error: failed to create configmap: etcdserver: mvcc: database space exceeded
+root@cp1:~# etcdctl alarm list
+memberID:2677674080080550774 alarm:NOSPACE
+`})
+		_, out, _ := command(t, "analyze", corpusDir+"/untouched-one", filepath.Join(dir, "paste.txt"))
+		if strings.Contains(out, "CAP101") != want || strings.Contains(out, "Only the errors in paste.txt") == want {
+			t.Errorf("dated %q:\n%s", date, out)
+		}
+	}
+}

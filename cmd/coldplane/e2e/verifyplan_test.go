@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"coldplane/analyze/etcdstore/storetest"
+	"coldplane/cmd/coldplane/internal/clitest"
 	"coldplane/internal/tools/testenv"
 )
 
@@ -47,6 +48,18 @@ func TestVerifyPrintsARollBack(t *testing.T) {
 	expect(nodes, exitUsage, "no bundle lists")
 	list(nodes[1])
 	expect(nodes, 0, `Warning: Every change.*# 3\. On cp3: Check the preconditions.*# 4\. On cp2: Restore .*snapshot restore \S+/rollback\.db .*--bump-revision.*On cp1: Stop.*member add cp1 .*member add cp3 `)
+	_, plan, _ := command(t, "verify", snapshot, "--cluster", strings.Join(nodes, ","))
+	beforeStop, _, _ := strings.Cut(plan, ": Stop etcd")
+	guard := regexp.MustCompile(`\{ ! coldplane verify .*\}`).FindString(beforeStop)
+	for alarm, want := range map[string]string{"": "", "alarm NOSPACE 1\n": "stopped", "alarm CORRUPT 1\n": "stopped"} {
+		if err := storetest.Write(snapshot, "trailer\nput /registry/namespaces/shop x\n"+alarm); err != nil {
+			t.Fatal(err)
+		}
+		out, err := exec.CommandContext(t.Context(), "bash", "-c", `coldplane() { "$0" "$@"; }; fail() { printf stopped >&2; }; `+guard+" >/dev/null", clitest.Program(t)).CombinedOutput()
+		if err != nil || string(out) != want {
+			t.Errorf("%s with %q: %q, %v", guard, alarm, out, err)
+		}
+	}
 	expect(nodes[:2], exitUsage, "needs the bundles of cp3")
 	list(nodes[0])
 	expect(nodes, exitUsage, "cp1 and cp2 both have")

@@ -144,6 +144,9 @@ func (s kubeadmScript) unpack(a unpack) bool {
 	if program != "coldplane" { // which refuses what verify refuses
 		commands = slices.Insert(commands, 0, "coldplane verify "+shell.Quote(a.backup.path))
 	}
+	if a.backup.report == "" { // a restored alarm would keep etcd unhealthy, and verify's line says what to do
+		commands = slices.Insert(commands, 0, precondition("! coldplane verify -q "+shell.Quote(a.backup.path)+" | grep '^  alarm '", "this file has an alarm"))
+	}
 	text := msg.Sprintf("Restore the snapshot of %s into a new directory. Nothing that is in use changes yet.", bundle.FormatTime(a.backup.time))
 	if a.backup.time.IsZero() {
 		text = msg.Sprintf("Restore %s into a new directory. The file itself does not change.", a.backup.path)

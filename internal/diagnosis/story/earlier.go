@@ -54,7 +54,13 @@ func complete(o *report.Outage, earlier report.Outage, caught bool) {
 	}
 	if (o.BeganEarlier || caught && o.To != nil) && earlier.From.Before(o.From) {
 		before := slices.DeleteFunc(earlier.Story, func(m report.Moment) bool { return !m.Time.Before(o.From) })
-		o.From, o.BeganEarlier, o.Story = earlier.From, earlier.BeganEarlier, append(before, o.Story...)
+		after := slices.DeleteFunc(o.Story, func(m report.Moment) bool {
+			return slices.ContainsFunc(before, func(b report.Moment) bool {
+				return b.Text == m.Text && b.Node == m.Node && m.Time.Sub(b.Time).Abs() < state.Lag
+			})
+		})
+		o.From, o.BeganEarlier, o.Story = earlier.From, earlier.BeganEarlier, append(before, after...)
+		slices.SortStableFunc(o.Story, func(a, b report.Moment) int { return a.Time.Compare(b.Time) })
 	}
 }
 

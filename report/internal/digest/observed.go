@@ -132,9 +132,17 @@ func (d writer) timeline(s *section, keep func(report.Event) bool) *section {
 	if onset := d.onset(); !onset.IsZero() {
 		slices.SortStableFunc(events, func(a, b report.Event) int { return cmp.Compare(a.Time.Sub(onset).Abs(), b.Time.Sub(onset).Abs()) })
 	}
+	all, seen := len(events), map[[3]string]bool{}
+	events = slices.DeleteFunc(events, func(e report.Event) bool {
+		key := [3]string{e.Node, string(e.Component), e.Text}
+		repeated := seen[key] && e.Change == nil
+		seen[key] = true
+		return repeated
+	})
 	const most = 100
-	s.omitted = max(0, len(events)-most)
-	for _, e := range events[:len(events)-s.omitted] {
+	events = events[:min(len(events), most)]
+	s.omitted = all - len(events)
+	for _, e := range events {
 		s.addAt(e.Time.UnixNano(), d.clock(e.Time), quote(e.Text)+from(*cmp.Or(e.Ref, &report.Evidence{Node: e.Node, Path: e.Source})))
 	}
 	return s
@@ -143,7 +151,7 @@ func (d writer) timeline(s *section, keep func(report.Event) bool) *section {
 func (d writer) disagreements() *section {
 	s := d.observations(d.say.T("What disagrees"), 2, d.file.Running)
 	for _, f := range d.Findings {
-		if i := slices.IndexFunc(f.Evidence, func(e report.Evidence) bool { return e.Role == report.RoleExpected }); i > 0 && f.Severity.AtLeast(report.Medium) {
+		if i := slices.IndexFunc(f.Evidence, func(e report.Evidence) bool { return e.Role == report.RoleExpected }); i > 0 && f.Severity.AtLeast(report.Medium) && f.Reason != "NearQuota" { // a size need not equal its quota
 			s.add(cite(f.Evidence[0]), "≠", cite(f.Evidence[i]))
 		}
 	}

@@ -9,10 +9,17 @@ import (
 
 	"coldplane/internal/evidence/kubetypes"
 	"coldplane/report/formats"
+	"coldplane/report/words"
 	"coldplane/rules"
 )
 
 const offeredValues = "coldplane_offered_values"
+
+// commonValues are offered for a flag in every command that has it.
+var commonValues = map[string][]string{
+	"lang": words.Languages(), "fail-on": {"critical", "high", "medium", "low", "info", "none"}, "target": {"next"},
+	"since": nil, "until": nil, "as-of": nil, "node": nil,
+}
 
 // offer makes shells complete a flag with some values, and not with files.
 func offer(c *cobra.Command, flag string, values ...string) {
@@ -25,10 +32,15 @@ func completeFlags(c *cobra.Command) {
 	if f := c.LocalFlags().Lookup("output"); f != nil {
 		if names := offeredFormats(f.Usage); names != nil {
 			_ = c.RegisterFlagCompletionFunc(f.Name, completeFormats(names))
+			_ = c.RegisterFlagCompletionFunc("report", completeReport(names))
 		}
 	}
 	c.LocalFlags().VisitAll(func(f *pflag.Flag) {
-		if values, ok := f.Annotations[offeredValues]; ok {
+		values, ok := f.Annotations[offeredValues]
+		if !ok {
+			values, ok = commonValues[f.Name]
+		}
+		if ok {
 			_ = c.RegisterFlagCompletionFunc(f.Name, completeList(values...))
 		}
 	})
@@ -64,6 +76,19 @@ func completeFormats(names []string) cobra.CompletionFunc {
 			d |= cobra.ShellCompDirectiveNoSpace
 		}
 		return out, d
+	}
+}
+
+// completeReport offers the format of FORMAT=FILE, and then files.
+func completeReport(names []string) cobra.CompletionFunc {
+	return func(_ *cobra.Command, _ []string, typed string) (out []cobra.Completion, _ cobra.ShellCompDirective) {
+		if strings.Contains(typed, "=") {
+			return nil, cobra.ShellCompDirectiveDefault
+		}
+		for _, name := range withPrefix(names, typed) {
+			out = append(out, name+"=")
+		}
+		return out, cobra.ShellCompDirectiveNoFileComp | cobra.ShellCompDirectiveNoSpace
 	}
 }
 

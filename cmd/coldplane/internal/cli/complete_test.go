@@ -19,6 +19,10 @@ func TestCompletion(t *testing.T) {
 	for typed, want := range map[string]string{
 		"analyze -o j":               "json junit",
 		"analyze -o csv-time":        "csv-timeline",
+		"analyze --lang ":            "en ko",
+		"certs --fail-on n":          "none",
+		"analyze --report h":         "html=",
+		"logs --level w":             "warning",
 		"etcd top -o w":              "wide",
 		"rescue -o ":                 "text json",
 		"get pods db -o custom":      "custom-columns=",

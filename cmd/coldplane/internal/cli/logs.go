@@ -94,7 +94,7 @@ func newLogs(e *env, g *globals) *cobra.Command {
 	f.anon.register(c)
 	offer(c, "level", logs.Levels...)
 	offer(c, "component", "containerd", "etcd", "kernel", "kube-apiserver", "kube-controller-manager", "kube-scheduler", "kubelet", "systemd")
-	for _, name := range []string{"grep", "context", "rows", "node", "since", "until", "as-of"} {
+	for _, name := range []string{"grep", "context", "rows"} {
 		offer(c, name)
 	}
 	return c

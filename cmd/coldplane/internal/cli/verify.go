@@ -107,7 +107,7 @@ func runVerify(ctx context.Context, e *env, g *globals, f *verifyFlags, args []s
 		if f.output == "json" {
 			text.out = io.Discard
 		}
-		v := &verifier{e: &text, ids: ids, jobs: f.jobs, show: show}
+		v := &verifier{e: &text, ids: ids, jobs: f.jobs, show: show, planFollows: len(f.cluster) > 0}
 		for _, p := range args {
 			if err := v.argument(ctx, g, p); err != nil {
 				return err
@@ -134,6 +134,8 @@ type verifier struct {
 	jobs  int
 	show  *progress
 	files []verifiedFile
+
+	planFollows bool // so no result says how to get one
 }
 
 // exit is how the command ends: damage counts more than a file that could not be checked.

@@ -62,7 +62,7 @@ func (v *verifier) database(ctx context.Context, p string, f io.ReaderAt, size i
 	}
 	restorable := out.restorable(verdict)
 	switch _, plain := f.(*os.File); {
-	case !restorable:
+	case !restorable, plain && v.planFollows:
 	case plain:
 		out.restoreSteps(verdict)
 	default:
@@ -130,7 +130,8 @@ func (l labels) database(v *dbfile.Verdict, size int64) {
 		l.say("member", "%s %s %s%s", etcdstore.MemberID(m.ID), m.Name, strings.Join(m.PeerURLs, ","), learner)
 	}
 	for _, a := range s.Alarms {
-		l.say("alarm", "%s on member %s. A cluster restored from this file rejects writes until the alarm is disarmed.", a.Type, etcdstore.MemberID(a.MemberID))
+		l.say("alarm", "%s on member %s. A cluster restored from this file rejects writes until the alarm is disarmed. For a copy without it: coldplane rescue %s --out rescued.db",
+			a.Type, etcdstore.MemberID(a.MemberID), shell.Quote(v.Path))
 	}
 }
 

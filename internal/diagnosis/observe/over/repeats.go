@@ -62,7 +62,14 @@ func (j *Judge) Refutes(c report.ComponentName, s *logs.Stream, t scan.Template)
 	if !elsewhere && j.providerReturned(e) || j.localAPIReturned(e, text) || j.wonElection(e, t.Last.Caller) {
 		return true
 	}
-	return j.Of(e).Over()
+	return j.Of(e).Over() || e.Reason == "" && j.wroteAfter(e) && whileFull(e)
+}
+
+// whileFull reports an error that came only while a full etcd refused the writes of its program.
+func whileFull(e Error) bool {
+	return slices.ContainsFunc(e.Stream.Result.Errors, func(t scan.Template) bool {
+		return t.First.Time.Sub(e.First) < leaseRetry && e.Last.Sub(t.Last.Time) < leaseRetry && syserr.Classify(t.Last.Text()).Step == syserr.Storage
+	})
 }
 
 // wonElection reports an error of the leader election, after which its program has acquired the Lease.
