@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -23,10 +24,11 @@ func BenchmarkCluster(t *testing.B) {
 		}
 		return string(out)
 	}
+	varying := regexp.MustCompile(`\s+coldplane logs \S+|\d+ checks passed`) // more checks apply to a larger cluster
 	findingsAndGaps := func(report string) string {
 		_, rest, _ := strings.Cut(report, "\nFindings\n")
 		findings, counts, _ := strings.Cut(rest, "\n\n")
-		return findings + "\n" + strings.TrimLeft(counts, "0123456789") // more checks apply to a larger cluster
+		return findings + "\n" + varying.ReplaceAllString(counts, "")
 	}
 	want := findingsAndGaps(text(filepath.Join("../../..", largecluster.Base)))
 	var sizes []*peer
