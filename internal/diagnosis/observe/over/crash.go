@@ -186,7 +186,7 @@ func (r restart) gotPast(restarts int) bool {
 	case age > process.Starting, r.run.Pod() != r.prev.Pod(): // a changed manifest makes another pod
 		return true
 	case r.run.Ready():
-		return !r.prev.Ready() || leaseLost || r.prev.LostLease() || lasted > process.Starting || age > lasted+StartUp
+		return !r.prev.Ready() || r.prev.LostLease() || lasted > process.Starting || age > lasted+StartUp
 	case leaseLost: // it exits by design, and waits for the lease again
 		return restarts < loop || lasted > process.Starting
 	}
