@@ -42,7 +42,7 @@ func restoreSnapshot(c *cluster, root *report.Finding) *plan {
 	if !ok {
 		return nil
 	}
-	p.title, p.loses = msg.Sprintf("Restore etcd from %s", b.path), msg.Sentences(p.loses, msg.Text("If the file was copied then, its data is older."), c.rescueHint(b))
+	p.title, p.loses = msg.Sprintf("Restore etcd from %s", b.path), msg.Sentences(p.loses, msg.Text("That is the time of the file. If it is a copy, its data is older."), c.rescueHint(b))
 	return c.restoreBackup(p, b)
 }
 

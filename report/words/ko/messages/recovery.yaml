@@ -85,4 +85,4 @@
 "Its last write to that log failed at %s, because the disk was full then.": "이 로그에 대한 마지막 쓰기는 %s에 디스크가 가득 차서 실패했습니다."
 "Its time queries fail with \"%s\".": "시간 질의가 \"%s\" 오류로 실패합니다."
 "Check that the control plane works again. If it does not, fix %s too, for which there is no plan.": "컨트롤 플레인이 다시 동작하는지 확인하십시오. 동작하지 않으면 복구 계획이 없는 %s도 해결하십시오."
-"If the file was copied then, its data is older.": "그 시각에 복사한 파일이라면 데이터는 더 오래된 것입니다."
+"That is the time of the file. If it is a copy, its data is older.": "이 시각은 파일의 수정 시각입니다. 복사본이라면 데이터는 더 오래된 것입니다."
