@@ -36,6 +36,9 @@ func (s kubeadmScript) renderEtcd(a action) bool {
 		text, commands := msg.Text("Start etcd on the data that it has."), []string{"test -s " + shell.Quote(a.node.dataDir()+"/member/snap/db")}
 		return s.add(a.node, text, exists(s.etcdTarget(a.node)), append(commands, s.launchEtcd(a.node, &edit{})...)...)
 	case restoreOwn:
+		if a.backup.report == "" { // unpack comes after the stop
+			s.require(a.node, withoutAlarm(a.backup))
+		}
 		return s.unpack(unpack(a)) && s.renderEtcd(restore(a))
 	case forceNew:
 		return s.forceNew(a.node)
@@ -144,14 +147,20 @@ func (s kubeadmScript) unpack(a unpack) bool {
 	if program != "coldplane" { // which refuses what verify refuses
 		commands = slices.Insert(commands, 0, "coldplane verify "+shell.Quote(a.backup.path))
 	}
-	if a.backup.report == "" { // a restored alarm would keep etcd unhealthy, and verify's line says what to do
-		commands = slices.Insert(commands, 0, precondition("! coldplane verify -q "+shell.Quote(a.backup.path)+" | grep '^  alarm '", "this file has an alarm"))
+	if a.backup.report == "" {
+		commands = slices.Insert(commands, 0, withoutAlarm(a.backup))
 	}
 	text := msg.Sprintf("Restore the snapshot of %s into a new directory. Nothing that is in use changes yet.", bundle.FormatTime(a.backup.time))
 	if a.backup.time.IsZero() {
 		text = msg.Sprintf("Restore %s into a new directory. The file itself does not change.", a.backup.path)
 	}
 	return s.add(n, text, exists(restored+"/member/snap/db"), commands...)
+}
+
+// withoutAlarm refuses a backup that would keep etcd unhealthy, and shows verify's advice.
+// A file that cannot be verified passes here, and the restore refuses it.
+func withoutAlarm(b backup) string {
+	return precondition("! coldplane verify -q "+shell.Quote(b.path)+" | grep '^  alarm '", "this file has an alarm")
 }
 
 // etcdVersion is the release of etcd on a node, "" when nothing tells.

@@ -22,35 +22,37 @@ import (
 
 const quotaFlag = "quota-backend-bytes"
 
-// freeSpace clears a NOSPACE alarm, and then deals with its source. No required step deletes an
-// object: where the objects themselves fill the database, it raises the quota.
-func freeSpace(c *cluster, root *report.Finding) *plan {
+// clearAlarm ends a NOSPACE alarm. It deletes no object: where the objects themselves fill the database,
+// it raises the quota. The budget is nil unless the plan has actions.
+func (c *cluster) clearAlarm(root *report.Finding) (*plan, *budget) {
 	members := c.membersToDefragment()
 	if len(members) == 0 || len(c.findings(reason.CorruptAlarm, reason.DiskFull)) > 0 || slices.ContainsFunc(members, func(n *node) bool { return n.is(component.Etcd, health.Down) }) {
-		return nil
+		return nil, nil
 	}
 	p := &plan{title: msg.Text("Compact and defragment etcd, then disarm the alarm"), fixes: c.findings(reason.NoSpaceAlarm, reason.QuotaExceeded)}
 	full := fullest(p.fixes)
+	if full.Usage == nil { // a restored alarm says nothing of the size
+		full = fullest(c.findings(reason.NearQuota))
+	}
 	b, ok := c.budget(members, full)
 	if !ok {
-		return nil
+		return nil, nil
 	}
 	if unseen := slices.DeleteFunc(slices.Clone(b.tight), func(n *node) bool { return n.files != nil }); len(unseen) > 0 {
-		return withoutNodes(unseen, msg.Text("The plan must raise etcd's quota there."))
+		return withoutNodes(unseen, msg.Text("The plan must raise etcd's quota there.")), nil
 	}
 	if text := b.shortage(); text != "" {
 		root.Fix = slices.Concat([]report.Step{look.Do(text)}, root.Fix)
 		root.Fix[0].Text, c.report.Verdict.Do = c.engine.Render(text), root.Fix
-		return nil
+		return nil, nil
 	}
 	via := members[0]
 	for _, n := range members {
 		p.actions = append(p.actions, needDisk{n, b.disks(n)})
 	}
 	p.actions = append(p.actions, saveSnapshot{member: via})
-	leads := func(n *node) int { return rank(n.member != nil && n.member.ID == c.etcd.Leader) }
-	members = slices.SortedStableFunc(slices.Values(members), func(a, b *node) int { return leads(a) - leads(b) }) // so that there is at most one election
-	raise := set(quotaFlag, strconv.FormatInt(b.raised, 10))
+	members = b.leaderLast()
+	raise := b.raise()
 	for _, n := range members {
 		if slices.Contains(b.tight, n) {
 			raise.Path = n.etcdFile()
@@ -63,6 +65,32 @@ func freeSpace(c *cluster, root *report.Finding) *plan {
 	}
 	last := members[len(members)-1]
 	p.actions = append(p.actions, disarm{last, b.quotaAfter(last)})
+	return p, b
+}
+
+// leaderLast orders the members so that there is at most one election.
+func (b *budget) leaderLast() []*node {
+	leads := func(n *node) int { return rank(n.member != nil && n.member.ID == b.etcd.Leader) }
+	return slices.SortedStableFunc(slices.Values(b.members), func(x, y *node) int { return leads(x) - leads(y) })
+}
+
+func (b *budget) raise() report.Change { return set(quotaFlag, strconv.FormatInt(b.raised, 10)) }
+
+// storeQuota keeps a raised quota through the next upgrade. It needs an API server.
+func (b *budget) storeQuota() []action {
+	if admin := b.admin(); admin != nil && len(b.tight) > 0 && b.config != nil && !b.config.External() {
+		return []action{storeConfig{admin, configEdit{component: component.Etcd, flags: []report.Change{b.raise()}}}}
+	}
+	return nil
+}
+
+// freeSpace clears a NOSPACE alarm, and then deals with its source.
+func freeSpace(c *cluster, root *report.Finding) *plan {
+	p, b := c.clearAlarm(root)
+	if b == nil {
+		return p
+	}
+	full, last := fullest(p.fixes), b.leaderLast()[len(b.members)-1]
 	admin := c.admin()
 	if admin != nil {
 		p.actions = append(p.actions, await{admin, component.APIServer})
@@ -74,18 +102,16 @@ func freeSpace(c *cluster, root *report.Finding) *plan {
 	if admin == nil {
 		return p
 	}
-	if len(b.tight) > 0 && c.config != nil && !c.config.External() {
-		p.actions = append(p.actions, storeConfig{admin, configEdit{component: component.Etcd, flags: []report.Change{raise}}})
-	}
+	p.actions = append(p.actions, b.storeQuota()...)
 	if objects := remedy.Deletable(full.Filler); objects != "" {
 		p.actions = append(p.actions, offerDeletion{admin, objects})
 	}
 	return p
 }
 
-// membersToDefragment are all members, also external ones that only kubeadm-config names.
+// membersToDefragment are all members that no plan has stopped, also external ones that only kubeadm-config names.
 func (c *cluster) membersToDefragment() []*node {
-	members := c.filter(func(n *node) bool { return n.member != nil || c.etcd == nil && n.etcdFile() != "" })
+	members := c.filter(func(n *node) bool { return !n.isHeld() && (n.member != nil || c.etcd == nil && n.etcdFile() != "") })
 	if c.config != nil && c.config.External() && !slices.ContainsFunc(members, func(n *node) bool { return n.service != nil }) {
 		members = nil
 		urls, _ := endpoint.List(strings.Join(c.config.Etcd.External.Endpoints, ","))

@@ -40,13 +40,13 @@ func (c *cluster) goOn() (name string, p *plan) {
 	name, p = finishPlan, &plan{title: msg.Text("Finish the recovery")}
 	switch {
 	case renewed != nil:
-		p = c.thenResume(c.around(p, renewed, held))
+		p = c.disarmFirst(c.thenResume(c.around(p, renewed, held)))
 	case len(held) == 0 && len(damaged) == 0:
-		p = c.thenResume(p)
+		p = c.disarmFirst(c.thenResume(p))
 	case len(c.uncollected()) > 0 && (majority == nil || majority.member.Life != quorum.Alive) && slices.ContainsFunc(c.uncollected(), mayRun):
 		p = withoutNodes(c.uncollected(), msg.Text("The plan depends on which members still have their data."))
 	case majority != nil && len(held) > 0:
-		p = c.thenResume(c.around(p, majority, held))
+		p = c.disarmFirst(c.thenResume(c.around(p, majority, held)))
 	case staged != nil:
 		p.loses = msg.Sprintf("Changes that are not in the restored data in %s on %s are lost. The old data stays on the disk.", staged.earlier.Staged, staged.name)
 		p = c.thenResume(c.bootstrap(p, staged, nil, useStaged{staged, staged.earlier.Staged}))
@@ -59,6 +59,22 @@ func (c *cluster) goOn() (name string, p *plan) {
 		p.fixes = append(p.fixes, c.findings(slices.Concat(replaceable, []report.Reason{reason.StaleAfterRestore, reason.ForceNewCluster})...)...)
 	}
 	return name, p
+}
+
+// disarmFirst begins a plan, which may be nil, by clearing a NOSPACE alarm of the running members.
+// A restore keeps the alarm of its snapshot, and no member passes a health check while it is set.
+func (c *cluster) disarmFirst(p *plan) *plan {
+	alarm := slices.ContainsFunc(c.findings(reason.NoSpaceAlarm), func(f *report.Finding) bool { return c.where(f) == nil || !c.where(f).isHeld() })
+	if p == nil || p.missing != nil || !alarm || !c.Kubeadm || c.first((*node).isAdded) != nil { // there may be no quorum until that one runs
+		return p
+	}
+	first, b := c.clearAlarm(c.root())
+	if b == nil || slices.ContainsFunc(first.files(), func(file string) bool { return slices.Contains(p.files(), file) }) {
+		return p
+	}
+	p.title = msg.Text("Clear etcd's NOSPACE alarm and finish the recovery")
+	p.actions, p.fixes = slices.Concat(first.actions, p.actions, b.storeQuota()), append(p.fixes, first.fixes...)
+	return p
 }
 
 // isDamaged reports a node whose etcd cannot go on with the data that it has now.

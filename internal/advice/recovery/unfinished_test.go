@@ -36,6 +36,7 @@ func TestUnfinishedPlanGoesOn(t *testing.T) {
 		"restored":         {"corrupt-database", "cp1", stage, "finish-recovery", `coldplane verify.*mv -T /var/lib/etcd/` + earlier + `/member.*` + earlier + `/rescue.txt.*kube-scheduler}`, `snapshot restore`},
 		"between renames":  {"corrupt-database", "cp1", stage + aside, "finish-recovery", `mv -T /var/lib/etcd/` + earlier + `/member`, `before-` + earlier},
 		"no data in place": {"corrupt-database", "cp1", stop + aside, "", ``, `manifests`},
+		"alarm":            {"nospace", "cp1", "mkdir -p $work && mv etc/kubernetes/manifests/kube-* $work", "finish-recovery", `snapshot save.*defrag.*alarm disarm.*kube-scheduler}`, `snapshot restore`},
 		"member stopped":   {"member-corrupt", "cp2", stop, "finish-recovery", `endpoint health.*mv -T.*member remove.*member add`, `snapshot restore`},
 		"member set aside": {"member-corrupt", "cp2", stop + aside, "finish-recovery", `endpoint health.*member remove.*member add`, `mv -T`},
 	} {

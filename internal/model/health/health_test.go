@@ -313,3 +313,16 @@ func TestStoppedInJournal(t *testing.T) {
 		}
 	}
 }
+
+func TestALogWithoutAnExitNeedsAManifest(t *testing.T) {
+	for dir, want := range map[string]health.State{"etc/kubernetes/manifests": health.Up, "root/recovery-20260531-2300": health.Down, "root": health.Unknown} {
+		s := newScene().runs(component.APIServer, run{began: time.Hour, ended: 5 * time.Minute, lines: []string{serving}})
+		delete(s.files, "crictl/ps.json")
+		for name, in := range map[report.ComponentName]string{component.Etcd: "etc/kubernetes/manifests", component.APIServer: dir, component.ControllerManager: dir, component.Scheduler: dir} {
+			s.file(in+"/"+string(name)+".yaml", "apiVersion: v1\nkind: Pod\nmetadata: {name: %s}\nspec: {containers: [{name: %[1]s, image: %[1]s, command: [%[1]s]}]}\n", name)
+		}
+		if now := s.health(t).Of(component.APIServer).Now(); now.State != want {
+			t.Errorf("with its manifest in %s it is %s (%s), want %s", dir, now.State, now.Text, want)
+		}
+	}
+}

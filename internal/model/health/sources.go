@@ -184,14 +184,23 @@ func (e *evidence) fromLogs(s *Status) Interval {
 		in.State, in.From, in.Text = Down, r.EndedAt(), "its log ends with an error"
 	case r.Ended():
 		in.State, in.From, in.Text = Down, r.EndedAt(), "its log ends with a shutdown"
+	case e.manifests != nil && e.manifests.Held(string(s.Component)): // a process that is killed logs no exit
+		in.State, in.Text = Down, "a recovery plan has stopped it"
 	case e.failing(s).State != "":
 		return e.failing(s)
+	case e.lacksManifest(string(s.Component)) && r.Log.Stream.PodUID != "" && e.end.Sub(r.Log.To) > time.Minute: // the kubelet may have killed it
 	// The kubelet starts a new file for each attempt, however quiet the last one is.
 	case !r.Log.To.IsZero() && (r.Log.Ready || r.Log.To.Sub(r.Log.From) >= time.Minute || r.Attempt() >= 0) &&
 		(e.judge.Until(r).Sub(r.Log.To) <= silent || r.Log.Stream.PodUID != "" && s.Component != component.Etcd):
 		in.State, in.From, in.Text = Up, r.Log.From, "its log shows no exit"
 	}
 	return in
+}
+
+// lacksManifest reports a component that has no file in the kubelet's directory.
+func (e *evidence) lacksManifest(name string) bool {
+	d := e.manifests
+	return d != nil && !d.Mirrored && d.Unseen() == nil && slices.Contains(staticpod.Components(), name) && d.Component(name) == nil && d.Broken(name) == nil
 }
 
 // fresh is how old a write may be to show the present: a leader renews its lease every

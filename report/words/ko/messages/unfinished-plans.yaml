@@ -14,3 +14,5 @@
 "The old data of %s is in %s.": "%s의 이전 데이터는 %s에 있습니다."
 "It has not moved etcd's data on any collected node.": "수집된 어느 노드에서도 etcd 데이터를 옮기지 않았습니다."
 "A recovery plan stopped the control plane on %s and was not finished.": "복구 계획이 %s의 컨트롤 플레인을 중지한 뒤 완료되지 않았습니다."
+"Clear etcd's NOSPACE alarm and finish the recovery": "etcd의 NOSPACE 알람을 해제하고 복구를 마무리하십시오"
+"a recovery plan has stopped it": "복구 계획이 중지함"
