@@ -52,6 +52,8 @@ type running struct {
 	nodes  []*bundle.Node // whose own evidence names it
 	refs   []analyze.Evidence
 	vendor bool
+	// logged is what etcd called itself at its last start, on each node where that is not this version.
+	logged map[msg.Text]string
 }
 
 func etcdVersions(p *analyze.Pass) error {
@@ -74,7 +76,7 @@ func etcdVersions(p *analyze.Pass) error {
 			}
 			i := slices.IndexFunc(all, func(r *running) bool { return r.v == v })
 			if i < 0 {
-				all = append(all, &running{v: v})
+				all = append(all, &running{v: v, logged: map[msg.Text]string{}})
 				i = len(all) - 1
 			}
 			who := nodeName(n)
@@ -82,6 +84,11 @@ func etcdVersions(p *analyze.Pass) error {
 				who = msg.Sprintf("member %s", quorum.ID(x.Member))
 			} else {
 				all[i].nodes = append(all[i].nodes, n)
+				for _, other := range vs {
+					if started, ok := releases.Parse(other.Text); ok && other.Member == 0 && started != v {
+						all[i].logged[who] = other.Text
+					}
+				}
 			}
 			all[i].vendor = all[i].vendor || x.Vendor
 			if !slices.Contains(all[i].who, who) {
@@ -138,6 +145,9 @@ func judgeVersion(p *analyze.Pass, r *running) {
 		return
 	}
 	where := msg.Sprintf("This version runs on %s.", msg.List(r.who, 8))
+	if first := r.who[0]; len(r.logged) == len(r.who) {
+		where = msg.Sprintf("Only the image's tag on %s names this version. At its last logged start, etcd on %s was %s.", msg.List(r.who, 8), first, r.logged[first])
+	}
 	if r.vendor {
 		// what the project fixed later may be in it
 		f.Confidence = report.Possible
