@@ -105,6 +105,11 @@ func (n *Node) Disarmed(alarm string) (last At, ok bool) {
 	return last, ok
 }
 
+// LastWrite is the last line that proves a write to etcd: the controller manager or the scheduler has acquired its Lease.
+func (n *Node) LastWrite() (At, bool) {
+	return n.LastEvent(signature.ControllerManager|signature.Scheduler, event.LeaseAcquired)
+}
+
 // StoreOutage returns the periods in which the API server of the node could not
 // use its store: its watches end, its hooks fail, and controllers cannot read
 // their leases, several of these within a minute.

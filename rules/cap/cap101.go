@@ -320,7 +320,7 @@ func disarmed(p *analyze.Pass) (last time.Time) {
 		if h, ok := l.Disarmed("NOSPACE"); ok && h.Time.After(last) {
 			last = h.Time
 		}
-		if h, ok := l.LastEvent(signature.ControllerManager|signature.Scheduler, event.LeaseAcquired); ok && h.Time.After(last) {
+		if h, ok := l.LastWrite(); ok && h.Time.After(last) {
 			last = h.Time
 		}
 		if h, ok := l.LastEvent(signature.APIServer, event.Ready); ok && h.Time.After(last) && l.Age(h) >= firstWrites {

@@ -199,7 +199,7 @@ func corruptLines(p *analyze.Pass) (hits []logs.At, cleared logs.At, over bool) 
 		if h, ok := l.Disarmed("CORRUPT"); ok && h.Time.After(cleared.Time) {
 			cleared = h
 		}
-		if h, ok := l.LastEvent(signature.ControllerManager|signature.Scheduler, event.LeaseAcquired); ok && h.Time.After(wrote.Time) {
+		if h, ok := l.LastWrite(); ok && h.Time.After(wrote.Time) {
 			wrote = h
 		}
 	}

@@ -166,7 +166,7 @@ func answersFalse(p *analyze.Pass, excludesSpace bool) (cause msg.Text, auth boo
 // disarmed reports whether the alarm that a line names was taken back later. etcd 3.6 does not log
 // that, but a Lease can only be acquired without an alarm.
 func disarmed(n *logs.Node, at logs.At) bool {
-	if wrote, ok := n.LastEvent(signature.ControllerManager|signature.Scheduler, event.LeaseAcquired); ok && !at.Time.IsZero() && wrote.Time.After(at.Time) {
+	if wrote, ok := n.LastWrite(); ok && !at.Time.IsZero() && wrote.Time.After(at.Time) {
 		return true
 	}
 	alarm := "NOSPACE"

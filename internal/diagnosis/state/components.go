@@ -208,7 +208,7 @@ func (l *Lane) logEndsIn(errors Period) bool {
 
 // wroteAfter reports writes that a full etcd refused, and a Lease that was acquired after them.
 func (n *Host) wroteAfter(b Burst) bool {
-	at, ok := n.Logs.LastEvent(signature.ControllerManager|signature.Scheduler, event.LeaseAcquired)
+	at, ok := n.Logs.LastWrite()
 	return ok && b.Main().Step == syserr.Storage && n.At(at.Time).After(b.Main().Last)
 }
 

@@ -9,7 +9,6 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/diagnosis/observe/streak"
 	"coldplane/internal/model/component"
-	"coldplane/internal/model/event"
 	"coldplane/internal/model/reason"
 )
 
@@ -187,7 +186,7 @@ func (j *Judge) succeeded(e Error) bool {
 
 // wroteAfter reports that a Lease was acquired after an error, which takes a write to etcd.
 func (j *Judge) wroteAfter(e Error) bool {
-	at, ok := j.Logs.LastEvent(signature.ControllerManager|signature.Scheduler, event.LeaseAcquired)
+	at, ok := j.Logs.LastWrite()
 	return ok && !e.Last.IsZero() && at.Stream.Result.ZoneAssumed == e.Stream.Result.ZoneAssumed && e.precedes(at)
 }
 
