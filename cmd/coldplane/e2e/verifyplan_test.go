@@ -64,3 +64,14 @@ func TestVerifyPrintsARollBack(t *testing.T) {
 	list(nodes[0])
 	expect(nodes, exitUsage, "cp1 and cp2 both have")
 }
+
+func TestVerifyGoesOnAfterAFileThatIsNoSnapshot(t *testing.T) {
+	snapshot := filepath.Join(t.TempDir(), "a.db")
+	if err := storetest.Write(snapshot, "trailer\nput /registry/namespaces/shop x\nalarm CORRUPT 1\n"); err != nil {
+		t.Fatal(err)
+	}
+	code, out, errs := command(t, "verify", corpusDir+"/README.md", snapshot)
+	if code != exitUsage || !strings.Contains(errs, "neither a bundle") || !strings.Contains(out, "a.db: intact") || !strings.Contains(out, "may hold the wrong data") {
+		t.Errorf("exit %d:\n%s%s", code, out, errs)
+	}
+}

@@ -52,8 +52,8 @@ and how it can be restored. The result is one of:
   unsealed    a copy of member/snap/db with valid pages and no SHA-256. It can have
               damage that one file cannot reveal
 
-Of a directory, each bundle and snapshot directly in it is checked. One that cannot
-be checked does not stop the others, and has the state "refused" in JSON.
+Of a directory, each bundle and snapshot directly in it is checked. A file that
+cannot be checked does not stop the others, and has the state "refused" in JSON.
 
 Use - to read a bundle from stdin. To confirm that a bundle was not replaced,
 compare its fingerprint with the one that collect printed.
@@ -109,7 +109,7 @@ func runVerify(ctx context.Context, e *env, g *globals, f *verifyFlags, args []s
 		}
 		v := &verifier{e: &text, ids: ids, jobs: f.jobs, show: show, planFollows: len(f.cluster) > 0}
 		for _, p := range args {
-			if err := v.argument(ctx, g, p); err != nil {
+			if err := v.argument(ctx, g, p); err != nil && (len(args) == 1 || !v.refuse(p, err)) {
 				return err
 			}
 		}
@@ -157,15 +157,21 @@ func (v *verifier) argument(ctx context.Context, g *globals, p string) error {
 	}
 	files, err := filesIn(v.e, g, p, true)
 	for _, file := range files {
-		err := v.file(ctx, file)
-		v.show.done()
-		if refusedFile(v.e, err) {
-			v.files = append(v.files, verifiedFile{Path: file, State: refused, Problems: []string{err.Error()}})
-		} else if err != nil {
+		if err := v.file(ctx, file); err != nil && !v.refuse(file, err) {
 			return err
 		}
 	}
 	return err
+}
+
+// refuse prints and keeps an error that concerns only one file. It is false for any other.
+func (v *verifier) refuse(p string, err error) bool {
+	v.show.done()
+	if !refusedFile(v.e, err) {
+		return false
+	}
+	v.files = append(v.files, verifiedFile{Path: p, State: refused, Problems: []string{err.Error()}})
+	return true
 }
 
 func identityFlag(c *cobra.Command, v *[]string) {

@@ -130,8 +130,11 @@ func (l labels) database(v *dbfile.Verdict, size int64) {
 		l.say("member", "%s %s %s%s", etcdstore.MemberID(m.ID), m.Name, strings.Join(m.PeerURLs, ","), learner)
 	}
 	for _, a := range s.Alarms { // restore plans search for this label
-		l.say("alarm", "%s on member %s. A cluster restored from this file rejects writes until the alarm is disarmed. For a copy without it: coldplane rescue %s --out rescued.db",
-			a.Type, etcdstore.MemberID(a.MemberID), shell.Quote(v.Path))
+		advice := "For a copy without it: coldplane rescue " + shell.Quote(v.Path) + " --out rescued.db"
+		if a.Type == "CORRUPT" {
+			advice = "The members' data differed, and this file may hold the wrong data. Prefer a backup from before the alarm. " + advice
+		}
+		l.say("alarm", "%s on member %s. A cluster restored from this file rejects writes until the alarm is disarmed. %s", a.Type, etcdstore.MemberID(a.MemberID), advice)
 	}
 }
 

@@ -133,7 +133,7 @@ func (d *drill) serve(server programs.Program, keys encryption, began time.Time)
 	d.Progress("starting kube-apiserver")
 	step, unserved := d.step(d.backup.Path, staticpod.APIServer), append(d.aggregated(d.objects), d.hollow(d.objects)...)
 	if alarms := d.db.Store.Alarms; len(alarms) > 0 {
-		d.fail(step, "The backup holds etcd's %s alarm, so the restored cluster takes no writes. Use another backup, or make a copy without the alarm with coldplane rescue.", alarms[0].Type)
+		d.fail(step, "The backup holds etcd's %s alarm, so the restored cluster takes no writes. Use another backup, or run coldplane verify on this one to see what to do.", alarms[0].Type)
 		return errStopped
 	}
 	d.locked = keys.locked(d.objects, keys.text != nil)
