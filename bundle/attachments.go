@@ -12,6 +12,7 @@ import (
 
 	"coldplane/bundle/archive"
 	"coldplane/bundle/decode/unpack"
+	"coldplane/internal/text/inputname"
 	"coldplane/internal/text/lazyregexp"
 	"coldplane/internal/text/msg"
 )
@@ -24,6 +25,7 @@ type attachment struct {
 	at      string // where a node keeps it
 	text    []byte // its beginning
 
+	newer    bool // it has a time that may be later than a bundle
 	outdated bool // by the measurements of every bundle that it may belong to
 }
 
@@ -114,21 +116,18 @@ func (a *attachment) isUndatedOutput() bool {
 	return a.class == classLog && len(a.text) < maxCompared && isOutput.Match(a.text) && !saysWhen.Match(a.text)
 }
 
-var (
-	// measuredOutput finds what etcdctl and crictl print, which the collector asks for too.
-	measuredOutput = lazyregexp.New(`(?m)^CONTAINER(?: ID)? +IMAGE|^\| +(?:ENDPOINT|ID) +\||, (?:un)?started, |^\S+ is (?:un)?healthy: |^memberID:\d`)
-	timeOfDay      = lazyregexp.New(`(?:\d{4}-\d\d-\d\dT|\b)\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d:?\d\d)?`)
-)
+// measuredOutput finds what etcdctl and crictl print, which the collector asks for too.
+var measuredOutput = lazyregexp.New(`(?m)^CONTAINER(?: ID)? +IMAGE|^\| +(?:ENDPOINT|ID) +\||, (?:un)?started, |^\S+ is (?:un)?healthy: |^memberID:\d`)
 
-// outdatedBy reports such output in a text that has no time, or only times before a collection.
-func (a *attachment) outdatedBy(c *collection) bool {
-	if a.class != classLog || len(a.text) >= maxCompared || !c.measured() || !measuredOutput.Match(a.text) {
-		return false
+// date compares a pasted text with the bundles that it may belong to: that of its owner, or else all.
+func (s *sorter) date(a *attachment, owner *collection) {
+	if a.class != classLog || len(a.text) >= maxCompared {
+		return
 	}
-	return !slices.ContainsFunc(timeOfDay.FindAllStringSubmatch(string(a.text), -1), func(m []string) bool {
-		at, err := time.Parse("2006-01-02T150405Z0700", strings.ReplaceAll(m[0], ":", ""))
-		return err != nil || at.After(c.at)
-	})
+	bundles := s.where(func(c *collection) bool { return c == cmp.Or(owner, c) })
+	first := slices.MinFunc(bundles, func(x, y *collection) int { return x.at.Compare(y.at) })
+	a.newer = mayFollow(string(a.text), first.at, cmp.Or(first.zone, time.UTC))
+	a.outdated = !a.newer && measuredOutput.Match(a.text) && !slices.ContainsFunc(bundles, func(c *collection) bool { return !c.measured() })
 }
 
 // with calls f with a file of the parcel. It is false for one that cannot be read, which the survey names.
@@ -180,7 +179,7 @@ func (s *sorter) onlyCopies(dirs ...string) bool {
 func (s *sorter) take(a *attachment) bool {
 	named, other := s.namedInPath(a)
 	if other == "" && s.isCopy(a, named) {
-		s.copies = append(s.copies, inSentence(a.label))
+		s.copies = append(s.copies, inputname.InSentence(a.label))
 		return true
 	}
 	if !slices.Contains([]class{classLog, classText, classPlaced}, a.class) || a.nested && irrelevant.MatchString(path.Base(a.name)) {
@@ -190,7 +189,7 @@ func (s *sorter) take(a *attachment) bool {
 		return false
 	}
 	owner, other := s.ownerOf(a)
-	a.outdated = s.where(func(c *collection) bool { return c == cmp.Or(owner, c) && !a.outdatedBy(c) }) == nil
+	s.date(a, owner)
 	switch {
 	case other != "" && (a.class == classText || !a.nested && a.class == classLog):
 		return false
@@ -201,7 +200,7 @@ func (s *sorter) take(a *attachment) bool {
 	case a.class == classText && !a.nested && !MayBeLog(strings.TrimSuffix(a.name, ".md")) && s.where(func(c *collection) bool { return c.likeNamed(a) != nil }) == nil:
 		return false // it was named, and cannot be used
 	case a.isUndatedOutput() && s.where(func(c *collection) bool { return c == cmp.Or(owner, c) && !c.measured() }) == nil:
-		s.note(msg.Sprintf("%s was not used, because it has no time and the bundles have their own measurements. To check the file, analyze it alone.", inSentence(a.label)))
+		s.note(msg.Sprintf("%s was not used, because it has no time and the bundles have their own measurements. To check the file, analyze it alone.", inputname.InSentence(a.label)))
 	case owner == nil:
 		s.joined[s.op.set.Shared] = append(s.joined[s.op.set.Shared], a)
 	case a.class == classText && len(owner.likeNamed(a)) == 1:
@@ -220,7 +219,7 @@ func (s *sorter) place(a *attachment, owner *collection) {
 		owner = s.machines[max(0, slices.IndexFunc(s.machines, func(c *collection) bool { return c.node.has(a.at) }))]
 	}
 	if owner == nil {
-		s.note(msg.Sprintf("%s was not used, because its node is in doubt and it differs from the nodes' files. Put the node's name into the file's name.", inSentence(a.label)))
+		s.note(msg.Sprintf("%s was not used, because its node is in doubt and it differs from the nodes' files. Put the node's name into the file's name.", inputname.InSentence(a.label)))
 		return
 	}
 	n := owner.node
@@ -228,9 +227,9 @@ func (s *sorter) place(a *attachment, owner *collection) {
 	case ReasonOf(err) == NotCollected && !slices.ContainsFunc(s.joined[n], func(o *attachment) bool { return o.at == a.at }):
 		s.joined[n] = append(s.joined[n], a)
 	case IsAbsent(err):
-		s.note(msg.Sprintf("%s was not used, because %s had no /%s when it was collected. To check the file, analyze it alone.", inSentence(a.label), n.Name, a.at))
+		s.note(msg.Sprintf("%s was not used, because %s had no /%s when it was collected. To check the file, analyze it alone.", inputname.InSentence(a.label), n.Name, a.at))
 	default:
-		s.note(msg.Sprintf("%s differs from /%s of %s, which was read instead. To check the file, analyze it alone.", inSentence(a.label), a.at, n.Name))
+		s.note(msg.Sprintf("%s differs from /%s of %s, which was read instead. To check the file, analyze it alone.", inputname.InSentence(a.label), a.at, n.Name))
 	}
 }
 
@@ -246,12 +245,15 @@ func (s *sorter) join(t tree, n *Node) {
 		if from[at] = a.name; a.class == classLog {
 			n.loose = append(n.loose, "/"+at)
 		}
+		if a.newer {
+			n.newer = append(n.newer, "/"+at)
+		}
 		if a.outdated {
 			n.outdated = append(n.outdated, "/"+at)
-			s.note(msg.Sprintf("Only the errors in %s were used, because the bundles have their own measurements and nothing shows that it is newer.", inSentence(a.label)))
+			s.note(msg.Sprintf("Only the errors in %s were used, because the bundles have their own measurements and nothing shows that it is newer.", inputname.InSentence(a.label)))
 		}
 		if s.in.expectFile(found{name: a.name, class: a.class, at: a.at}); a.class != classText { // which is named as not read, unless a check knows it
-			labels = append(labels, inSentence(a.label))
+			labels = append(labels, inputname.InSentence(a.label))
 		}
 	}
 	if len(from) == 0 {

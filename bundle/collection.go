@@ -25,7 +25,8 @@ type collection struct {
 	addresses []string // in the order of the interfaces
 	cas       []string // the certificates of the cluster's CA
 
-	at      time.Time // of the state that it shows
+	at      time.Time      // of the state that it shows
+	zone    *time.Location // of its local times
 	booted  time.Time
 	written time.Time // the latest time of a file
 }
@@ -40,6 +41,7 @@ func newCollection(p *parcel) *collection {
 	line := func(file string) string { return strings.TrimSpace(string(l.peek(file))) }
 	machine := peekJSON[hostfacts.Node](l, hostfacts.NodePath)
 	c.hostname = strings.ToLower(cleanNodeName(cmp.Or(machine.Hostname, line("etc/hostname"))))
+	c.zone = time.FixedZone("", *cmp.Or(peekJSON[hostfacts.Clock](l, hostfacts.ClockPath).UTCOffset, new(westernmost)))
 	c.machineID = cmp.Or(line("etc/machine-id"), machine.MachineID)
 	for _, i := range peekJSON[[]hostfacts.Interface](l, hostfacts.InterfacesPath) {
 		for _, text := range i.Addresses {

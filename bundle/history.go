@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"coldplane/internal/text/inputname"
 	"coldplane/internal/text/msg"
 )
 
@@ -31,7 +32,7 @@ func (k *ticket) mount() {
 		}
 		if k.machines = append(k.machines, c); behind {
 			past = append(past, c)
-			c.note(msg.Sprintf("%s (%s) is used only as history, because other nodes were collected again later and %s was not.", inSentence(c.src.label), FormatTime(c.at), c.node.Name))
+			c.note(msg.Sprintf("%s (%s) is used only as history, because other nodes were collected again later and %s was not.", inputname.InSentence(c.src.label), FormatTime(c.at), c.node.Name))
 		}
 		for _, old := range older {
 			old.src.named = c.node.Name
@@ -60,9 +61,9 @@ func (k *ticket) dropRepeats() {
 		switch edited := edits(c.in.Verification); {
 		case repeat:
 			c.in.Detail = cmp.Or(c.in.Detail, "duplicate of "+all[i].in.Path+", read once")
-			c.note(msg.Sentences(msg.Sprintf("%s is a copy of %s, which was read instead.", inSentence(c.src.label), inSentence(all[i].src.label)), edited))
+			c.note(msg.Sentences(msg.Sprintf("%s is a copy of %s, which was read instead.", inputname.InSentence(c.src.label), inputname.InSentence(all[i].src.label)), edited))
 		case c.in.Unpacked:
-			c.note(msg.Sentences(msg.Sprintf("%s was read as an unpacked bundle.", inSentence(c.src.label)), edited))
+			c.note(msg.Sentences(msg.Sprintf("%s was read as an unpacked bundle.", inputname.InSentence(c.src.label)), edited))
 		}
 		return repeat
 	})
@@ -95,7 +96,7 @@ func (k *ticket) ownName(c *collection, all []series) string {
 	if c.src.named != "" || c.hostname == "" || sameMachine(c.name, c.hostname) || !other(c.name) || other(c.hostname) {
 		return c.src.named
 	}
-	c.note(msg.Sprintf("%s has the node name %s, but is from another machine. It appears under its host name, %s.", inSentence(c.src.label), c.name, c.hostname))
+	c.note(msg.Sprintf("%s has the node name %s, but is from another machine. It appears under its host name, %s.", inputname.InSentence(c.src.label), c.name, c.hostname))
 	return c.hostname
 }
 
@@ -119,7 +120,7 @@ func (k *ticket) mountOne(c *collection, past bool) {
 	}
 	_ = k.op.tree(c.src, c.in, c.tree) // a bundle is always a site
 	if c.node = set.Node(c.in.Node); c.node != nil && c.node.Name != c.node.Machine() && !past && !k.op.o.EveryInput {
-		c.note(msg.Sprintf("%s is from another machine with the name %s. It appears as %s.", inSentence(c.src.label), c.node.Machine(), c.node.Name))
+		c.note(msg.Sprintf("%s is from another machine with the name %s. It appears as %s.", inputname.InSentence(c.src.label), c.node.Machine(), c.node.Name))
 	}
 }
 
@@ -129,11 +130,11 @@ func (c *collection) supersede(old *collection) {
 	switch {
 	case !old.surelyBefore(c):
 		n.OrderInDoubt = true
-		old.note(msg.Sprintf("The order of %s and %s is in doubt, because their times do not show which is newer. The state of %s is taken from the second.", inSentence(old.src.label), inSentence(c.src.label), n.Name))
+		old.note(msg.Sprintf("The order of %s and %s is in doubt, because their times do not show which is newer. The state of %s is taken from the second.", inputname.InSentence(old.src.label), inputname.InSentence(c.src.label), n.Name))
 	case old.rebuilt(c):
-		old.note(msg.Sprintf("%s (%s) is from another machine, before %s was rebuilt. It is used only as history.", inSentence(old.src.label), FormatTime(old.at), n.Name))
+		old.note(msg.Sprintf("%s (%s) is from another machine, before %s was rebuilt. It is used only as history.", inputname.InSentence(old.src.label), FormatTime(old.at), n.Name))
 	default:
-		old.note(msg.Sprintf("%s (%s) is an older bundle of %s, used only as history.", inSentence(old.src.label), FormatTime(old.at), n.Name))
+		old.note(msg.Sprintf("%s (%s) is an older bundle of %s, used only as history.", inputname.InSentence(old.src.label), FormatTime(old.at), n.Name))
 	}
 }
 

@@ -45,6 +45,7 @@ type Node struct {
 	layers   []*layer
 	loose    []string // origins of LooseLogs
 	outdated []string // those of them whose tables Saved leaves out
+	newer    []string // those that may be from after the collection
 	backups  []string // origins of Backups
 }
 

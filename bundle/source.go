@@ -9,7 +9,6 @@ import (
 	"os"
 	"path"
 	"path/filepath"
-	"strings"
 	"sync"
 
 	"coldplane/bundle/mountinfo"
@@ -210,12 +209,4 @@ func (op *opener) progress(src *source) {
 	if op.o.Progress != nil {
 		op.o.Progress(src.path)
 	}
-}
-
-// inSentence quotes a label with a space in it, to show where it begins and ends.
-func inSentence(label string) string {
-	if strings.Contains(label, " ") {
-		return `"` + label + `"`
-	}
-	return label
 }

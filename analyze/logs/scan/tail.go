@@ -145,6 +145,9 @@ func errorOf(l *logline.Line, more []byte) string {
 			text = l.Field(key)
 		}
 	}
+	if len(text) == 0 && string(l.Message) == "/health error" { // etcd logs its answer, which has the reason
+		text = l.Field("output")
+	}
 	if string(text) == "<" { // klog opens a value of several lines
 		text = nil
 	}

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -74,5 +75,30 @@ memberID:2677674080080550774 alarm:NOSPACE
 		if strings.Contains(out, "CAP101") != want || strings.Contains(out, "Only the errors in paste.txt") == want {
 			t.Errorf("dated %q:\n%s", date, out)
 		}
+	}
+}
+
+func TestANewerRefusedWriteIsNotDismissed(t *testing.T) {
+	for date, want := range map[string]bool{"Thu Jan  1 09:00:00 UTC 2026": false, "Tue Jun  1 09:00:00 UTC 2027": true} {
+		dir := t.TempDir()
+		bundletest.Write(t, dir, map[string]string{"paste.txt": "root@cp1:~# date\n" + date + `
+root@cp1:~# kubectl create cm x
+error: failed to create configmap: etcdserver: mvcc: database space exceeded
+`})
+		if _, out, _ := command(t, "analyze", corpusDir+"/untouched-one", filepath.Join(dir, "paste.txt")); strings.Contains(out, "STA304") != want {
+			t.Errorf("dated %q:\n%s", date, out)
+		}
+	}
+}
+
+func TestEtcdsHealthErrorKeepsItsReason(t *testing.T) {
+	dir, log := t.TempDir(), ""
+	for second := 10; second < 60; second += 10 {
+		log += fmt.Sprintf(`{"level":"warn","ts":"2026-05-12T09:29:%d.000Z","caller":"etcdhttp/health.go:1","msg":"/health error","output":"{\"health\":\"false\",\"reason\":\"ALARM NOSPACE\"}"}`+"\n", second)
+	}
+	bundletest.Write(t, dir, map[string]string{"etcd.log": log})
+	_, out, _ := command(t, "analyze", dir, "-o", "digest")
+	if !regexp.MustCompile(`accounts for\s+.*/health error: .*ALARM NOSPACE`).MatchString(out) {
+		t.Error(out)
 	}
 }

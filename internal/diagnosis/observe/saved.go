@@ -80,7 +80,7 @@ func failedCommands(j *over.Judge) (out []Group) {
 			g.Dismissal = Dismissal{report.DismissedOver, msg.Text("a later command succeeded")}
 		case ofRequest.MatchString(text), isClientSide(g.Failure):
 			g.Owner, g.Dismissal = owner.Client, Dismissal{report.DismissedOtherOwner, otherOwners[owner.Client]}
-		case j.Working && (g.Connection != "" || g.Step == syserr.Storage):
+		case j.Working && (g.Connection != "" || g.Step == syserr.Storage && !j.Logs.Node.MayBeNewer(c.Ref.Origin)):
 			g.Dismissal = measuredWorking
 		default:
 			g.Current = true

@@ -18,7 +18,7 @@ var table = []Kind{
 	is(Bind, reason.PortInUse, `address already in use`),
 	is(Bind, reason.AddressNotAvailable, `cannot assign requested address`),
 	is(Content, reason.DataCorrupt, `crc mismatch|invalid database`),
-	is(Storage, reason.QuotaExceeded, `database space exceeded|etcdserver: no space`),
+	is(Storage, reason.QuotaExceeded, `database space exceeded|etcdserver: no space|ALARM NOSPACE`),
 	is(Writable, reason.ReadOnly, `read-only file system`),
 	is(Device, reason.DiskError, `input/output error`),
 	is(OpenFiles, reason.OpenFilesLimit, `[Tt]oo many open files`),

@@ -1,4 +1,4 @@
-// Package inputname has the names of nodes whose files do not tell one.
+// Package inputname names inputs in a report, and the nodes whose files do not tell a name.
 package inputname
 
 import (
@@ -10,6 +10,14 @@ import (
 
 // Unnamed is the name of such a node.
 const Unnamed = "unnamed"
+
+// InSentence quotes a file's name if it has a space.
+func InSentence(name string) string {
+	if strings.Contains(name, " ") {
+		return `"` + name + `"`
+	}
+	return name
+}
 
 // MadeFrom reports whether a name consists of words of a file's name, or of its directory's, in their order.
 // Releases up to v0.3 named nodes like this, and stored baselines and waivers have those names.
