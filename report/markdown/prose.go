@@ -11,12 +11,15 @@ import (
 const (
 	markup      = "\\`*_[]{}<>#|~&$^" // means something to GitHub or GitLab
 	punctuation = `"'(),;:?`          // means nothing around a word
+
+	// quotedFile matches a name with a space, and with an extension or a directory. An error that ends in a path has a colon.
+	quotedFile = `"[^" :][^":]* [^":]*(?:\.[A-Za-z]{2,4}|/[^" :]+)"`
 )
 
 var (
 	// word matches a run of ASCII, so that a Korean particle stays outside a code span.
 	// A command in backticks is one word, and so are "-o wide" and a quoted file name with spaces.
-	word = lazyregexp.New("`[^`]+`[!-~]*|" + `"[\w./'-]+(?: [\w./'-]+)+\.[a-z]{2,4}"[!-~]*|(?:\(?-o )?[!-~]+`)
+	word = lazyregexp.New("`[^`]+`[!-~]*|" + quotedFile + `[!-~]*|(?:\(?-o )?[!-~]+`)
 	// literal matches the words that are code. They include all that a ticket system would link,
 	// because a backslash stops neither a mention nor an autolink.
 	literal = lazyregexp.New(`^-[-A-Za-z]|.=|=.` + // a flag or a setting

@@ -23,6 +23,7 @@ func TestProse(t *testing.T) {
 		"`@all` see `#12`, `GH-3`, `!4`, `a@example.com` and `<b>`",
 		"(`pod=\"a\"`) by `system:admin`",
 		"To undo this, run: `kubectl patch -n a quota b --patch-file /root/undo.json`",
+		"Assigned to cp1: \"`ticket #80 (긴급)/today's paste 터미널.TXT`\".", "Not read: \"`ticket #80 (긴급)/mail`\" (empty)",
 		"`/etc/hosts`를 확인하세요",
 		`\# 2 \> 1`, `1\. one`, `\- one`,
 	} {

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"coldplane/internal/text/inputname"
 	"coldplane/report"
 	"coldplane/report/words"
 )
@@ -49,10 +50,10 @@ func warnings(r *report.Report, say *words.Words) (out []string) {
 			unusable = append(unusable, in.Path+": "+cmp.Or(in.Detail, in.State))
 		}
 		for _, x := range in.Refused {
-			unread = append(unread, prefix+x.Name+" ("+x.Why+")")
+			unread = append(unread, inputname.InSentence(prefix+x.Name)+" ("+x.Why+")")
 		}
 		for _, f := range in.NotRead {
-			unread = append(unread, prefix+shortPath(f.Path)+" ("+say.T(f.Why)+")")
+			unread = append(unread, inputname.InSentence(prefix+shortPath(f.Path))+" ("+say.T(f.Why)+")")
 		}
 		more += in.MoreNotRead
 	}

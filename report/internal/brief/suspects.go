@@ -106,13 +106,22 @@ func trigger(r *report.Report, say *words.Words, start time.Time) string {
 	return say.T("Edited: %s, just then", file)
 }
 
+// partOf reports an error that belongs to a past incident with a cause. It lies within that incident,
+// and its program was affected or the cause quotes it.
+func partOf(o *report.Outage, f report.Failure) bool {
+	if o == nil || o.Cause == nil || o.To == nil || f.First.Before(o.From) || f.Last.After(*o.To) {
+		return false
+	}
+	wrapped := strings.Split(f.Text, ": ")
+	return strings.Contains(o.Cause.Text, ": "+wrapped[len(wrapped)-1]+".") ||
+		slices.ContainsFunc(o.Impact, func(hit report.Impact) bool { return hit.Node == f.Node && hit.Component == f.Component })
+}
+
 // background quotes the first unexplained error, or else mentions those of other owners, in a cluster without an incident.
 func (b *Brief) background(r *report.Report, say *words.Words) {
 	worthALine := func(f report.Failure) bool {
 		const burst = 10 * time.Second
-		o := LastIncident(r)
-		told := o != nil && o.Cause != nil && o.To != nil && !f.First.Before(o.From) && !f.Last.After(*o.To)
-		return f.Disposition == report.FailureShown && !told && (!r.SeenWorking() || f.Last.Sub(f.First) > burst)
+		return f.Disposition == report.FailureShown && !partOf(LastIncident(r), f) && (!r.SeenWorking() || f.Last.Sub(f.First) > burst)
 	}
 	if i := slices.IndexFunc(r.Verdict.Failures, worthALine); i >= 0 {
 		f := r.Verdict.Failures[i]

@@ -41,7 +41,7 @@ func Write(w io.Writer, r *report.Report, o report.Options) error {
 	sections := []*section{
 		part("# "+say.T("Digest of a Kubernetes control plane"), intro),
 		part("## "+say.T("Observed"), ""),
-		d.cluster(), d.states(), d.failures(report.FailureShown), d.failures(report.FailureExplained), d.otherFailures(), d.changes(), d.events(), d.disagreements(),
+		d.cluster(), d.inputs(), d.states(), d.failures(report.FailureShown), d.failures(report.FailureExplained), d.otherFailures(), d.changes(), d.events(), d.disagreements(),
 		d.observations(say.T("Settings that differ from the defaults"), 3, file.Settings),
 		d.observations(say.T("Machines"), 2, file.Host),
 		d.observations(say.T("Objects"), 2, file.Objects),

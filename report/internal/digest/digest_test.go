@@ -53,3 +53,18 @@ func TestGuessesAndOrdinaryErrors(t *testing.T) {
 		}
 	}
 }
+
+func TestNotesAreNoGaps(t *testing.T) {
+	const note = "Assigned to cp1: paste."
+	text := digestOf(t, &report.Report{Inputs: []report.Input{{ID: "a", Notes: []string{note}}}}, report.CaseFile{}, "en")
+	if observed, gaps, _ := strings.Cut(text, "## Not collected"); !strings.Contains(observed, note) || strings.Contains(gaps, note) {
+		t.Error(text)
+	}
+}
+
+func TestRepeatedEventsStandOncePerNode(t *testing.T) {
+	r := &report.Report{Timeline: []report.Event{{Node: "cp1", Text: "refused"}, {Node: "cp2", Text: "refused"}, {Node: "cp1", Text: "refused"}}}
+	if s := (writer{Report: r}).timeline(list("", 1), func(report.Event) bool { return true }); len(s.items) != 2 || s.omitted != 1 {
+		t.Errorf("%+v", s)
+	}
+}

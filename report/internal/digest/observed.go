@@ -193,11 +193,21 @@ func (d writer) passages() (out []*section) {
 	return out
 }
 
+func (d writer) inputs() *section {
+	s := list(d.say.T("How the input was read"), 1)
+	for _, in := range d.Inputs {
+		for _, note := range in.Notes {
+			s.add(prose(note))
+		}
+	}
+	return s
+}
+
 func (d writer) gaps() *section {
 	s := list(d.say.T("Not collected"), 1)
 	s.heading = s.heading[1:] // it belongs to neither part
 	for _, text := range brief.Of(d.Report, d.say).Warnings {
-		if text != brief.PseudonymNotice(d.say) {
+		if text != brief.PseudonymNotice(d.say) && !slices.ContainsFunc(d.Inputs, func(in report.Input) bool { return slices.Contains(in.Notes, text) }) {
 			s.add(prose(text))
 		}
 	}

@@ -29,3 +29,4 @@
 "Last lines of %s": "%s의 마지막 줄"
 "Lines of %s": "%s의 내용"
 "Not collected": "수집되지 않은 것"
+"How the input was read": "입력을 읽은 방식"
