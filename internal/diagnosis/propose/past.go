@@ -138,10 +138,20 @@ func (c *CaseFile) recorded(in state.Period) (out []cause.Hypothesis) {
 
 // onlyRebooted reports an incident that began when a machine fell silent before a boot, and that ended by itself.
 func (c *CaseFile) onlyRebooted(boot report.Event, in state.Period) bool {
-	return in.To.Sub(boot.Time) <= state.StartUp && slices.ContainsFunc(c.ComponentLanes(""), func(l *state.Lane) bool {
+	return in.To.Sub(boot.Time) <= state.StartUp && !c.failedToStartBefore(boot, in) && slices.ContainsFunc(c.ComponentLanes(""), func(l *state.Lane) bool {
 		return l.Node == boot.Node && boot.Time.Sub(l.Host.From) > state.Pause && l.Host.LastSignBefore(l.Host.From.Add(state.Pause), boot.Time).Sub(in.From) <= state.Lag
 	}) && !slices.ContainsFunc(c.Changes, func(e report.Event) bool {
 		return isEdit(e) && e.Node == boot.Node && slices.Contains(state.Programs, e.Component) && e.Change.Type != change.Version && e.Time.Sub(boot.Time) > state.Shortest && in.Has(e.Time)
+	})
+}
+
+// failedToStartBefore reports an incident that began before a boot, with a program that exited at its start and said why.
+func (c *CaseFile) failedToStartBefore(boot report.Event, in state.Period) bool {
+	return slices.ContainsFunc(c.ComponentLanes(""), func(l *state.Lane) bool {
+		return l.Node == boot.Node && slices.ContainsFunc(l.Processes, func(x state.Process) bool {
+			return x.To.Before(boot.Time) && x.To.Sub(in.From).Abs() <= state.Shortest && x.Asked.IsZero() &&
+				x.Run.Crashed() && x.Run.Words() != nil && !x.Run.Ready() && !x.Run.LostLease()
+		})
 	})
 }
 
