@@ -8,12 +8,10 @@ import (
 	"slices"
 	"strings"
 	"sync"
-	"time"
 
 	"coldplane/bundle/archive"
 	"coldplane/bundle/decode/unpack"
 	"coldplane/internal/text/inputname"
-	"coldplane/internal/text/lazyregexp"
 	"coldplane/internal/text/msg"
 )
 
@@ -26,7 +24,8 @@ type attachment struct {
 	text    []byte // its beginning
 
 	newer    bool // it has a time that may be later than a bundle
-	outdated bool // by the measurements of every bundle that it may belong to
+	older    bool // it was typed before the bundles were collected
+	measured bool // it has the output of commands that the collector ran too
 }
 
 // maxCompared is the size up to which a file is compared as text. A larger copy must have the same bytes.
@@ -114,20 +113,6 @@ func newAttachment(src *source, c Content) *attachment {
 // isUndatedOutput reports what a command such as etcdctl or crictl printed, perhaps long before a repair.
 func (a *attachment) isUndatedOutput() bool {
 	return a.class == classLog && len(a.text) < maxCompared && isOutput.Match(a.text) && !saysWhen.Match(a.text)
-}
-
-// measuredOutput finds what etcdctl and crictl print, which the collector asks for too.
-var measuredOutput = lazyregexp.New(`(?m)^CONTAINER(?: ID)? +IMAGE|^\| +(?:ENDPOINT|ID) +\||, (?:un)?started, |^\S+ is (?:un)?healthy: |^memberID:\d`)
-
-// date compares a pasted text with the bundles that it may belong to: that of its owner, or else all.
-func (s *sorter) date(a *attachment, owner *collection) {
-	if a.class != classLog || len(a.text) >= maxCompared {
-		return
-	}
-	bundles := s.where(func(c *collection) bool { return c == cmp.Or(owner, c) })
-	first := slices.MinFunc(bundles, func(x, y *collection) int { return x.at.Compare(y.at) })
-	a.newer = mayFollow(string(a.text), first.at, cmp.Or(first.zone, time.UTC))
-	a.outdated = !a.newer && measuredOutput.Match(a.text) && !slices.ContainsFunc(bundles, func(c *collection) bool { return !c.measured() })
 }
 
 // with calls f with a file of the parcel. It is false for one that cannot be read, which the survey names.
@@ -245,14 +230,8 @@ func (s *sorter) join(t tree, n *Node) {
 		if from[at] = a.name; a.class == classLog {
 			n.loose = append(n.loose, "/"+at)
 		}
-		if a.newer {
-			n.newer = append(n.newer, "/"+at)
-		}
-		if a.outdated {
-			n.outdated = append(n.outdated, "/"+at)
-			s.note(msg.Sprintf("Only the errors in %s were used, because the bundles have their own measurements and nothing shows that it is newer.", inputname.InSentence(a.label)))
-		}
-		if s.in.expectFile(found{name: a.name, class: a.class, at: a.at}); a.class != classText { // which is named as not read, unless a check knows it
+		s.relate(a, n, "/"+at)
+		if a.class != classText { // which is named as not read, unless a check knows it
 			labels = append(labels, inputname.InSentence(a.label))
 		}
 	}

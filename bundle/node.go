@@ -46,6 +46,7 @@ type Node struct {
 	loose    []string // origins of LooseLogs
 	outdated []string // those of them whose tables Saved leaves out
 	newer    []string // those that may be from after the collection
+	older    []string // those that are from before it
 	backups  []string // origins of Backups
 }
 

@@ -1,19 +1,43 @@
 package bundle
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
+	"coldplane/internal/text/inputname"
 	"coldplane/internal/text/lazyregexp"
+	"coldplane/internal/text/msg"
 )
 
 // westernmost is the offset from UTC, in seconds, that makes a local time the latest.
 const westernmost = -12 * 60 * 60
 
 // timestamp matches a time of day with what it has of a date and a zone.
-var timestamp = lazyregexp.New(`\b(?:(\d{4}-\d\d-\d\d)[T ]|([A-Z][a-z]{2} +\d\d?) |[IWEF](\d{4}) )?(\d\d:\d\d:\d\d)(?:\.\d+)?( [AP]M)?(Z| UTC| GMT| ?[+-]\d\d:?\d\d)?(?:(?: [A-Z]{3,5})? (20\d\d)\s)?`)
+var timestamp = lazyregexp.New(`\b(?:(\d{4}[-/.] ?\d\d[-/.] ?\d\d)(?:\. \(.\))?[T ]|([A-Z][a-z]{2} +\d\d?) |[IWEF](\d{4}) )?` +
+	`(\d\d:\d\d:\d\d)(?:\.\d+)?( [AP]M)?(?: ?(Z|UTC|MSK|WIB|[A-Z]{2,3}T|[+-]\d\d(?::?\d\d)?)\b)?(?: (20\d\d)\s)?`)
+
+// zoneHours are the offsets of common abbreviations. CST and IST each name several zones.
+var zoneHours = map[string]int{"Z": 0, "UTC": 0, "GMT": 0, "PST": -8, "PDT": -7, "MST": -7, "MDT": -6, "CDT": -5, "EST": -5, "EDT": -4,
+	"BST": 1, "CET": 1, "CEST": 2, "EET": 2, "EEST": 3, "MSK": 3, "WIB": 7, "HKT": 8, "JST": 9, "KST": 9, "AEST": 10, "AEDT": 11}
+
+// zoneOf reads an abbreviation or an offset. In a zone that it does not know, a time is as late as it can be.
+func zoneOf(name string) *time.Location {
+	if hours, ok := zoneHours[name]; ok {
+		return time.FixedZone(name, hours*60*60)
+	}
+	offset := westernmost
+	for _, layout := range []string{"-07:00", "-0700", "-07"} {
+		if t, err := time.Parse(layout, name); err == nil {
+			_, offset = t.Zone()
+		}
+	}
+	return time.FixedZone(name, offset)
+}
+
+var dateSeparators = strings.NewReplacer(" ", "", ".", "-", "/", "-")
 
 // mayFollow reports whether a text has a time after a moment, or a time without a date. A time without a zone is local.
 // One without a year is from the year that puts it closest to the moment.
@@ -29,13 +53,10 @@ func mayFollow(text string, moment time.Time, local *time.Location) bool {
 		if meridiem != "" {
 			layout += " PM"
 		}
-		if offset, err := time.Parse("-0700", strings.ReplaceAll(strings.TrimSpace(zone), ":", "")); err == nil {
-			_, seconds := offset.Zone()
-			in = time.FixedZone("", seconds)
-		} else if zone != "" {
-			in = time.UTC
+		if zone != "" {
+			in = zoneOf(zone)
 		}
-		at, err := time.ParseInLocation(layout, iso+syslog+klog+" "+clock+meridiem, in)
+		at, err := time.ParseInLocation(layout, dateSeparators.Replace(iso)+syslog+klog+" "+clock+meridiem, in)
 		if err != nil || moment.IsZero() {
 			return true
 		} else if iso != "" {
@@ -53,3 +74,44 @@ func mayFollow(text string, moment time.Time, local *time.Location) bool {
 
 // MayBeNewer reports a text that was put beside the node's bundle, and that has a time which may be later than the collection.
 func (n *Node) MayBeNewer(origin string) bool { return slices.Contains(n.newer, origin) }
+
+// IsOlder reports a terminal that was put beside the node's bundle, and in which date shows a time before the collection.
+func (n *Node) IsOlder(origin string) bool { return slices.Contains(n.older, origin) }
+
+// typedAt finds that command, or a prompt with the date. Other times, such as those of a log, may be much older than the terminal that shows them.
+var typedAt = lazyregexp.New(`(?m)[#$] date\b.*\n.*\d\d:\d\d:\d\d|^\[[\d :-]{19}\] \S+@\S+[#$] `)
+
+// measuredOutput finds what etcdctl and crictl print, which the collector asks for too.
+var measuredOutput = lazyregexp.New(`(?m)^CONTAINER(?: ID)? +IMAGE|^\| +(?:ENDPOINT|ID) +\||, (?:un)?started, |^\S+ is (?:un)?healthy: |^memberID:\d`)
+
+// date compares a pasted text with the bundles that it may belong to: that of its owner, or else all.
+func (s *sorter) date(a *attachment, owner *collection) {
+	if a.class != classLog || len(a.text) >= maxCompared {
+		return
+	}
+	bundles := s.where(func(c *collection) bool { return c == cmp.Or(owner, c) })
+	first := slices.MinFunc(bundles, func(x, y *collection) int { return x.at.Compare(y.at) })
+	a.newer = mayFollow(string(a.text), first.at, cmp.Or(first.zone, time.UTC))
+	a.older = !a.newer && typedAt.Match(a.text)
+	a.measured = measuredOutput.Match(a.text) && !slices.ContainsFunc(bundles, func(c *collection) bool { return !c.measured() })
+}
+
+// relate tells a node how old an attachment is, and tells the user what follows from that.
+func (s *sorter) relate(a *attachment, n *Node, origin string) {
+	if a.newer {
+		n.newer = append(n.newer, origin)
+	} else if a.older {
+		n.older = append(n.older, origin)
+	}
+	switch name := inputname.InSentence(a.label); {
+	case a.measured && a.newer:
+		s.in.expect(a.name, "the bundles have their own measurements")
+	case a.measured:
+		n.outdated = append(n.outdated, origin)
+		s.note(msg.Sprintf("Only the errors in %s were used, because the bundles have their own measurements and nothing shows that it is newer.", name))
+	case a.older:
+		s.note(msg.Sprintf("%s is older than the bundles, which show the state after it.", name))
+	default:
+		s.in.expectFile(found{name: a.name, class: a.class, at: a.at})
+	}
+}

@@ -9,6 +9,9 @@ func TestMayFollow(t *testing.T) {
 	seoul := time.FixedZone("", 9*60*60)
 	collected := time.Date(2027, 1, 1, 10, 0, 0, 0, seoul)
 	for earlier, later := range map[string]string{
+		"Fri Jan  1 01:59:00 CET 2027\n":     "Thu Dec 31 20:01:00 EST 2026\n",
+		"2027. 01. 01. (금) 09:59:00 KST":     "2026/12/31 22:01:00 -03",
+		"2027-01-01 09:59:00 WARN":           "Fri Jan  1 00:00:00 CST 2027\n",
 		"no time":                            "at 03:00:00",
 		"2027-01-01T00:59:00.5Z":             "2027-01-01T01:01:00.5Z",
 		"2026-12-31T19:59:00-05:00":          "2026-12-31 20:01:00 -0500",

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"coldplane/bundle/bundletest"
+	"coldplane/internal/model/component"
 	"coldplane/report"
 )
 
@@ -100,5 +101,44 @@ func TestEtcdsHealthErrorKeepsItsReason(t *testing.T) {
 	_, out, _ := command(t, "analyze", dir, "-o", "digest")
 	if !regexp.MustCompile(`accounts for\s+.*/health error: .*ALARM NOSPACE`).MatchString(out) {
 		t.Error(out)
+	}
+}
+
+func TestAPasteCountsByItsAge(t *testing.T) {
+	const (
+		before, after = "date\nSat Dec 26 18:30:00 KST 2026\nroot@cp1:~# ", "date\nSat Dec 26 07:30:00 EST 2026\nroot@cp1:~# "
+		refused       = "kubectl get nodes\nThe connection to the server 10.77.0.11:6443 was refused - did you specify the right host or port?\n"
+		unhealthy     = "etcdctl endpoint health\nhttps://127.0.0.1:2379 is unhealthy: failed to commit proposal: context deadline exceeded\n"
+		exit          = "journalctl -u kubelet\nDec 26 09:30:00 cp1 kubelet[9]: E1226 09:30:00.100000 9 run.go:72] \"command failed\" err=\"failed to run Kubelet: running with swap on is not supported\"\n" +
+			"Dec 26 09:30:00 cp1 systemd[1]: kubelet.service: Main process exited, code=exited, status=1/FAILURE\n"
+		later = `^UNKNOWN.*: paste.txt .*may be newer than the bundle`
+	)
+	running := "crictl ps -a\nCONTAINER      IMAGE  CREATED  STATE    NAME                     ATTEMPT\n"
+	for _, name := range component.StaticPods {
+		running += fmt.Sprintf("3f1a2b3c4d5e6  a3e24  Now      Running  %-24s 1\n", name)
+	}
+	exited := strings.Replace(running, "Running", "Exited ", 1)
+	for paste, want := range map[string]string{
+		before + refused: `^OK.*is older than`, after + refused: later, "ssh cp1\nLast login: Sat Dec 26 09:30:00 2026\nroot@cp1:~# " + refused: `^UNKNOWN`,
+		before + unhealthy: `^OK`, after + unhealthy: later,
+		before + exited: `^OK`, after + exited: later, after + running: `^OK`,
+		exit: `^OK.*has recovered.*swap`,
+	} {
+		dir := t.TempDir()
+		bundletest.Write(t, dir, map[string]string{"paste.txt": "root@cp1:~# " + paste})
+		_, out, _ := command(t, "analyze", corpusDir+"/untouched-one", filepath.Join(dir, "paste.txt"))
+		if text := strings.Join(strings.Fields(out), " "); !regexp.MustCompile(want).MatchString(text) || strings.Contains(text, "not recognized") {
+			t.Errorf("%swant %s, got:\n%s", paste, want, out)
+		}
+	}
+}
+
+func TestAnUnhealthyMemberAloneIsShown(t *testing.T) {
+	for why, want := range map[string]bool{"context deadline exceeded": true, "etcdserver: rpc not supported for learner": false} {
+		dir := t.TempDir()
+		bundletest.Write(t, dir, map[string]string{"paste.txt": "root@cp1:~# etcdctl endpoint health\nhttps://127.0.0.1:2379 is unhealthy: failed to commit proposal: " + why + "\nError: unhealthy cluster\n"})
+		if _, out, _ := command(t, "analyze", dir); strings.Contains(out, "etcdctl failed") != want {
+			t.Errorf("%s:\n%s", why, out)
+		}
 	}
 }

@@ -50,7 +50,7 @@ func complaints(r *logs.Run) (out []scan.Template) {
 }
 
 // ofRequest matches the errors of a command that was mistyped or interrupted, or that asked for something which does not exist.
-var ofRequest = lazyregexp.New(`\((?:NotFound|AlreadyExists|BadRequest|Invalid|Conflict)\)|code = NotFound|unknown (?:shorthand )?(?:flag|command)|doesn't have a resource type|(?:accepts|requires) .*arg|EOF$|http2: |stream error`)
+var ofRequest = lazyregexp.New(`\((?:NotFound|AlreadyExists|BadRequest|Invalid|Conflict)\)|code = NotFound|unknown (?:shorthand )?(?:flag|command)|doesn't have a resource type|(?:accepts|requires) .*arg|EOF$|http2: |stream error|not supported for learner`)
 
 // ofServer matches the errors with which a client passes on an answer, or the lack of one.
 var ofServer = lazyregexp.New(`^Unable to connect|^Error from server(?: \((?:Timeout|InternalError|ServiceUnavailable|TooManyRequests)\))?: |must be logged in|etcdserver: |is unhealthy`)
@@ -80,7 +80,7 @@ func failedCommands(j *over.Judge) (out []Group) {
 			g.Dismissal = Dismissal{report.DismissedOver, msg.Text("a later command succeeded")}
 		case ofRequest.MatchString(text), isClientSide(g.Failure):
 			g.Owner, g.Dismissal = owner.Client, Dismissal{report.DismissedOtherOwner, otherOwners[owner.Client]}
-		case j.Working && (g.Connection != "" || g.Step == syserr.Storage && !j.Logs.Node.MayBeNewer(c.Ref.Origin)):
+		case j.Working && (g.Connection != "" || strings.Contains(text, " is unhealthy: ") || g.Step == syserr.Storage && !j.Logs.Node.MayBeNewer(c.Ref.Origin)):
 			g.Dismissal = measuredWorking
 		default:
 			g.Current = true

@@ -17,6 +17,7 @@ type Doubt struct {
 // The reasons for doubt, as reports give them.
 const (
 	Unexplained = "it shows a failure that no check explains"
+	Later       = "it shows a failure that may be newer than the bundle: collect again"
 	Unparsed    = "most of its text is in no known log format"
 	Unsorted    = "its newest entry comes first; unpack it, or save it without -r"
 )

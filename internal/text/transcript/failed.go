@@ -20,10 +20,15 @@ var (
 	jobFailed  = lazyregexp.New(`^Job for (?:kubelet|containerd|crio|docker|etcd|kube-|k3s|rke2|k0s)\S* failed`)
 )
 
+var unhealthyMember = lazyregexp.New(` is unhealthy: `)
+
 // lastError returns the line with which a tool says that it failed.
 func (o *Output) lastError() (Line, bool) {
 	ofCluster := slices.Contains(apiClients, o.Program) || slices.Contains([]string{"kubeadm", "etcdutl", "k3s", "rke2", "k0s"}, o.Program)
 	for _, l := range slices.Backward(o.Lines) {
+		if strings.HasPrefix(l.Text, "Error: unhealthy cluster") && o.has(unhealthyMember) { // that line says why
+			continue
+		}
 		if jobFailed.MatchString(l.Text) || ofCluster && !o.ShowsLog && toolError.MatchString(l.Text) {
 			return l, true
 		}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"coldplane/bundle"
 	"coldplane/internal/text/inputname"
 	"coldplane/report"
 	"coldplane/report/words"
@@ -43,7 +44,7 @@ func warnings(r *report.Report, say *words.Words) (out []string) {
 	more := 0
 	for _, in := range r.Inputs {
 		prefix := ""
-		if len(r.Inputs) > 1 {
+		if isFile := in.Format == string(bundle.FormatLog) || in.Format == string(bundle.FormatFile); len(r.Inputs) > 1 && !isFile {
 			prefix = path.Base(in.Path) + "/"
 		}
 		if in.ID == "" || in.State != "read" && in.State != "intact" && in.Detail != "" {

@@ -27,3 +27,4 @@
 "Keep a snapshot without the alarm as your backup. The next steps are only for a cluster that was restored from this one.": "알람이 없는 스냅샷을 백업으로 보관하십시오. 다음 단계는 이 스냅샷에서 복원한 클러스터에만 해당합니다."
 "Read without a node, because nothing shows which one it is from: %s. Put the node's name into the file's name.": "어느 노드의 것인지 불확실해 노드 없이 읽음: %s. 파일 이름에 노드 이름을 넣으십시오."
 "Only the errors in %s were used, because the bundles have their own measurements and nothing shows that it is newer.": "%s에서는 오류만 사용했습니다. 번들에 자체 측정값이 있고, 이 파일이 더 최신이라는 근거가 없기 때문입니다."
+"%s is older than the bundles, which show the state after it.": "%s은(는) 번들보다 오래되었습니다. 번들은 그 이후의 상태를 보여 줍니다."
