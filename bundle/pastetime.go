@@ -10,6 +10,7 @@ import (
 	"coldplane/internal/text/inputname"
 	"coldplane/internal/text/lazyregexp"
 	"coldplane/internal/text/msg"
+	"coldplane/internal/text/zonename"
 )
 
 // westernmost is the offset from UTC, in seconds, that makes a local time the latest.
@@ -19,17 +20,13 @@ const westernmost = -12 * 60 * 60
 var timestamp = lazyregexp.New(`\b(?:(\d{4}[-/.] ?\d\d[-/.] ?\d\d)(?:\. \(.\))?[T ]|([A-Z][a-z]{2} +\d\d?) |[IWEF](\d{4}) )?` +
 	`(\d\d:\d\d:\d\d)(?:\.\d+)?( [AP]M)?(?: ?(Z|UTC|MSK|WIB|[A-Z]{2,3}T|[+-]\d\d(?::?\d\d)?)\b)?(?: (20\d\d)\s)?`)
 
-// zoneHours are the offsets of common abbreviations. CST and IST each name several zones.
-var zoneHours = map[string]int{"Z": 0, "UTC": 0, "GMT": 0, "PST": -8, "PDT": -7, "MST": -7, "MDT": -6, "CDT": -5, "EST": -5, "EDT": -4,
-	"BST": 1, "CET": 1, "CEST": 2, "EET": 2, "EEST": 3, "MSK": 3, "WIB": 7, "HKT": 8, "JST": 9, "KST": 9, "AEST": 10, "AEDT": 11}
-
 // zoneOf reads an abbreviation or an offset. In a zone that it does not know, a time is as late as it can be.
 func zoneOf(name string) *time.Location {
-	if hours, ok := zoneHours[name]; ok {
-		return time.FixedZone(name, hours*60*60)
+	if offset, ok := zonename.Offset(name); ok {
+		return time.FixedZone(name, int(offset.Seconds()))
 	}
 	offset := westernmost
-	for _, layout := range []string{"-07:00", "-0700", "-07"} {
+	for _, layout := range []string{"Z07:00", "-0700", "-07"} {
 		if t, err := time.Parse(layout, name); err == nil {
 			_, offset = t.Zone()
 		}
@@ -75,10 +72,10 @@ func mayFollow(text string, moment time.Time, local *time.Location) bool {
 // MayBeNewer reports a text that was put beside the node's bundle, and that has a time which may be later than the collection.
 func (n *Node) MayBeNewer(origin string) bool { return slices.Contains(n.newer, origin) }
 
-// IsOlder reports a terminal that was put beside the node's bundle, and in which date shows a time before the collection.
+// IsOlder reports a terminal that was put beside the node's bundle, and whose clock shows a time before the collection.
 func (n *Node) IsOlder(origin string) bool { return slices.Contains(n.older, origin) }
 
-// typedAt finds that command, or a prompt with the date. Other times, such as those of a log, may be much older than the terminal that shows them.
+// typedAt finds the output of the command date, or a prompt with the date. Other times, such as those of a log, may be much older than the terminal that shows them.
 var typedAt = lazyregexp.New(`(?m)[#$] date\b.*\n.*\d\d:\d\d:\d\d|^\[[\d :-]{19}\] \S+@\S+[#$] `)
 
 // measuredOutput finds what etcdctl and crictl print, which the collector asks for too.

@@ -3,22 +3,16 @@ package logline
 import (
 	"bytes"
 	"time"
-)
 
-// zoneMinutes are the abbreviations with one common meaning. CST and IST have several.
-var zoneMinutes = map[string]time.Duration{
-	"UTC": 0, "GMT": 0, "WET": 0, "WEST": 60, "BST": 60, "CET": 60, "WAT": 60, "CEST": 120, "EET": 120, "SAST": 120, "CAT": 120, "EEST": 180, "MSK": 180, "EAT": 180, "IDT": 180,
-	"PKT": 300, "WIB": 420, "HKT": 480, "AWST": 480, "JST": 540, "KST": 540, "ACST": 570, "AEST": 600, "ACDT": 630, "AEDT": 660, "NZST": 720, "NZDT": 780,
-	"ADT": -180, "AST": -240, "EDT": -240, "EST": -300, "CDT": -300, "MDT": -360, "MST": -420, "PDT": -420, "PST": -480, "AKDT": -480, "AKST": -540, "HST": -600,
-}
+	"coldplane/internal/text/zonename"
+)
 
 // ZoneNamed returns the offset from UTC of a zone as systemd prints it: "CET" or "+08".
 func ZoneNamed(name []byte) (offset time.Duration, ok bool) {
 	if offset, n := zone(name); n > 0 && n == len(name) {
 		return offset, true
 	}
-	minutes, ok := zoneMinutes[string(name)]
-	return minutes * time.Minute, ok
+	return zonename.Offset(string(name))
 }
 
 // rareStamp reads the time of journalctl's short-full, with-unit and short-unix, and returns the number
