@@ -122,6 +122,11 @@ func TestAPasteCountsByItsAge(t *testing.T) {
 		before + refused: `^OK.*is older than`, after + refused: later, "ssh cp1\nLast login: Sat Dec 26 09:30:00 2026\nroot@cp1:~# " + refused: `^UNKNOWN`,
 		before + unhealthy: `^OK`, after + unhealthy: later,
 		before + exited: `^OK`, after + exited: later, after + running: `^OK`,
+		after + "etcdctl member list\nError: context deadline exceeded\n":                                                         later,
+		after + "kubectl get nodes\nNAME  STATUS    ROLES\ncp1   NotReady  control-plane\n":                                       later,
+		after + "kubectl get po -A\nkube-system  kube-scheduler-cp1  0/1  Error  3  1d\n":                                         later,
+		after + "systemctl status kubelet\n× kubelet.service - kubelet\n  Loaded: loaded\n  Active: failed (Result: exit-code)\n": later,
+		after + strings.Replace(unhealthy, "context deadline exceeded", "etcdserver: rpc not supported for learner", 1):           `^OK`,
 		exit: `^OK.*has recovered.*swap`,
 	} {
 		dir := t.TempDir()

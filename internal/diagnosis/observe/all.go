@@ -27,6 +27,9 @@ type Group struct {
 // Open reports that nothing dismisses it.
 func (g Group) Open() bool { return g.Dismissal == Dismissal{} }
 
+// MeasuredWorking reports that it is dismissed because the control plane worked when it was collected.
+func (g Group) MeasuredWorking() bool { return g.Dismissal == measuredWorking }
+
 // Members returns the failure and the similar ones.
 func (g Group) Members() []Failure { return append([]Failure{g.Failure}, g.Similar...) }
 
