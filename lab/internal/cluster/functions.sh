@@ -13,6 +13,15 @@ etcdctl() {
 	/run/lab/etcd/etcdctl "${tls[@]}" --command-timeout 20s "$@"
 }
 
+# within SECONDS COMMAND... repeats a command until it succeeds.
+within() {
+	local end=$((SECONDS + $1))
+	until "${@:2}"; do ((SECONDS < end)) && sleep 1 || return; done
+}
+
+# peer_url NAME prints the IPv4 peer URL of a control plane node.
+peer_url() { echo "https://10.77.0.1${1:2:1}:2380"; }
+
 # member_id TEXT prints the id of the etcd member whose name or address has TEXT.
 member_id() { etcdctl member list | grep -F "$1" | cut -d, -f1; }
 
@@ -58,6 +67,26 @@ edit() {
 
 # add_flag NAME FLAG adds a flag to a component's manifest.
 add_flag() { edit "$manifests/$1.yaml" "s|^    - $1\$|&\n    - $2|"; }
+
+# fetch_kubeadm_config saves kubeadm-config for this node, and write_manifests lets kubeadm write all four from that, as an upgrade does.
+kubeadm_config=$shared/kubeadm-$HOSTNAME.yaml
+fetch_kubeadm_config() {
+	local config
+	config=$(kubectl -n kube-system get configmap kubeadm-config --request-timeout 10s -o 'jsonpath={.data.ClusterConfiguration}') || return
+	printf '%s\n---\n%s\nkind: InitConfiguration\nlocalAPIEndpoint: {advertiseAddress: %s}\n' \
+		"$config" "$(grep ^apiVersion: <<<"$config")" "10.77.0.1${HOSTNAME:2:1}" >"$kubeadm_config"
+}
+write_manifests() {
+	kubeadm init phase etcd local --config "$kubeadm_config"
+	kubeadm init phase control-plane all --config "$kubeadm_config"
+}
+
+# configure_data_dir DIRECTORY puts it into kubeadm-config, and data_dir_configured succeeds if that names the hostPath of etcd's manifest.
+configure_data_dir() {
+	kubectl -n kube-system get configmap kubeadm-config -o yaml | sed "s|dataDir: .*|dataDir: $1|" | kubectl replace -f -
+	fetch_kubeadm_config
+}
+data_dir_configured() { fetch_kubeadm_config && grep -x " *path: $(sed -n 's/^ *dataDir: //p' "$kubeadm_config")" $manifests/etcd.yaml; }
 
 # stop_etcd and start_etcd work for a service, and for a static pod, whose kubelet pauses in between.
 stop_etcd() {

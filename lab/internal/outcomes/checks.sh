@@ -9,12 +9,6 @@ elif [ -e $shared/cluster-uid ]; then
 	functions+=" api_ready same_cluster token_accepted secrets_readable"
 fi
 
-# within SECONDS COMMAND... repeats a command until it succeeds.
-within() {
-	local end=$((SECONDS + $1))
-	until "${@:2}"; do ((SECONDS < end)) && sleep 1 || return; done
-}
-
 # reloading NAME COMMAND... changes a manifest, and waits until the old container has ended.
 reloading() {
 	local old

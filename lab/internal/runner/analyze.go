@@ -75,14 +75,15 @@ func AnalyzeBundles(ctx context.Context, coldplane, dir string) (*Report, error)
 	if err := os.WriteFile(filepath.Join(dir, "report.txt"), []byte(r.Text), 0o644); err != nil {
 		return nil, err
 	}
-	if strings.Contains(r.Text, "This is the outline.") {
-		if r.Text, err = analyze("-o", "checklist"); err != nil {
-			return nil, err
-		}
-	}
 	data, err := os.ReadFile(jsonFile)
 	if err != nil {
 		return nil, err
 	}
-	return r, json.Unmarshal(data, r)
+	if err := json.Unmarshal(data, r); err != nil {
+		return nil, err
+	}
+	if r.Screen = r.Text; len(r.Choices) > 0 || strings.Contains(r.Screen, "This is the outline.") {
+		r.Text, err = analyze("-o", "checklist")
+	}
+	return r, err
 }

@@ -18,8 +18,8 @@ var (
 	stamp = regexp.MustCompile(`recovery-[\d-]+`)
 )
 
-// changes reports whether a step, as JSON has it, is more than a check.
-func (s Step) changes() bool {
+// Changes reports whether a step, as JSON has it, is more than a check.
+func (s Step) Changes() bool {
 	return !strings.HasSuffix(s.Command, "checked=passed") && strings.TrimSpace(inert.ReplaceAllString(s.Command, "")) != ""
 }
 
@@ -33,7 +33,7 @@ type cutter struct {
 func (c *cutter) next(steps []Step) int {
 	for i, s := range steps {
 		change := s.Node + " " + stamp.ReplaceAllString(s.Text, "")
-		if !s.changes() || slices.Contains(c.made, change) {
+		if !s.Changes() || slices.Contains(c.made, change) {
 			continue
 		}
 		if c.made = append(c.made, change); c.after == EveryStep || c.after == len(c.made) {
@@ -53,7 +53,7 @@ func (r *run) followWithCuts(ctx context.Context, report *Report, plan Plan) err
 		} else if n == 0 {
 			return r.Follow(ctx, &plan, nil)
 		}
-		finished := !slices.ContainsFunc(report.Recovery.Steps[n:], Step.changes)
+		finished := !slices.ContainsFunc(report.Recovery.Steps[n:], Step.Changes)
 		if err := r.Follow(ctx, &Plan{Plan: plan.Plan, Steps: plan.Steps[:n]}, nil); err != nil {
 			return err
 		}

@@ -29,7 +29,11 @@ type Report struct {
 	Findings        []Finding
 	Recovery        *Plan
 	LaterRecoveries []Plan
-	Text            string `json:"-"`
+	Choices         []Plan // in the place of Recovery
+	Results         []struct{ Rule, Outcome, Detail string }
+
+	Screen string `json:"-"` // the default report
+	Text   string `json:"-"` // the same, or the checklist if it lacks the commands
 }
 
 // A Finding is one finding of a report.
@@ -43,11 +47,17 @@ type Finding struct {
 
 // A Plan is a report's way to recovery.
 type Plan struct {
-	Plan  string
-	Loses string
-	Steps []Step
-	Later []Plan `json:"-"` // for further causes
+	Plan    string
+	Finding string
+	Title   string
+	Loses   string
+	Keeps   Keeps // of a choice
+	Steps   []Step
+	Later   []Plan `json:"-"` // for further causes
 }
+
+// Keeps is the data directory that an option goes on with.
+type Keeps struct{ Node, Path string }
 
 // A Step is one step of a plan.
 type Step struct {
@@ -55,6 +65,7 @@ type Step struct {
 
 	WaitSeconds int
 	CheckWaits  bool
+	Gone        []string // the machines that the operator confirms to be gone for good
 }
 
 func (f Finding) String() string {
@@ -68,6 +79,16 @@ func (r *Report) Headline() (Finding, bool) {
 		return Finding{}, false
 	}
 	return r.Findings[i], true
+}
+
+// InternalErrors returns the checks that ended in an error.
+func (r *Report) InternalErrors() (all []string) {
+	for _, result := range r.Results {
+		if result.Outcome == "error" {
+			all = append(all, result.Rule+": "+result.Detail)
+		}
+	}
+	return all
 }
 
 func (r *Report) checkCause(want scenario.Expect) error {

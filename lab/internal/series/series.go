@@ -34,6 +34,9 @@ type Settings struct {
 	Jobs      int            // clusters that run at once, with at most twice as many control plane nodes
 	Only      *regexp.Regexp // of the names of what the seed draws from
 	Progress  io.Writer
+
+	HostRuntime bool // no cluster gets containerd 2
+	Again       bool // steps that have a record are taken too
 }
 
 // A Step ends with a collection.
@@ -74,9 +77,12 @@ func Run[S Step](ctx context.Context, c Settings, all []Series[S], take func(con
 	if err := os.MkdirAll(c.Dir, 0o755); err != nil {
 		return err
 	}
-	// A build beside running clusters would slow them down.
-	if _, err := programs.Containerd(ctx); err != nil {
-		return err
+	if !c.HostRuntime {
+		// A build beside running clusters would slow them down.
+		if _, err := programs.Containerd(ctx); err != nil {
+			return err
+		}
+		all = dealRuntimes(c.Seed, all)
 	}
 	failures := make([]error, len(all))
 	var g errgroup.Group
@@ -84,10 +90,10 @@ func Run[S Step](ctx context.Context, c Settings, all []Series[S], take func(con
 	var host gate
 	// Most of the load comes from control plane nodes.
 	nodes := semaphore.NewWeighted(int64(max(2*c.Jobs, len(cluster.Three.Nodes()))))
-	for i, s := range dealRuntimes(c.Seed, all) {
+	for i, s := range all {
 		s.Steps = slices.DeleteFunc(s.Steps, func(st S) bool {
 			_, err := os.Stat(filepath.Join(c.Dir, st.Dir(), recordFile))
-			return err == nil
+			return err == nil && !c.Again
 		})
 		g.Go(func() error {
 			size := int64(len(s.Kind.Nodes()))
