@@ -1,6 +1,5 @@
 # What the steps of the procedures use.
 short=${HOSTNAME%%.*}
-parked=/etc/kubernetes/parked
 # The preflight checks that no node of the lab passes, or none on a small host.
 tolerated=--ignore-preflight-errors=SystemVerification,Swap,NumCPU,Mem,FileContent--proc-sys-net-bridge-bridge-nf-call-iptables,FileContent--proc-sys-net-ipv4-ip_forward
 
@@ -32,16 +31,6 @@ create_token() { kubeadm token create "$(<$shared/token)"; }
 join() { kubeadm join "$(endpoint)" --token "$(<$shared/token)" --discovery-token-ca-cert-hash "sha256:$(<$shared/ca-hash)" $tolerated "$@"; }
 endpoint() { sed -n 's|^ *server: https://||p' $shared/admin.conf; }
 
-# park NAME... stops static pods by moving their manifests away, and unpark NAME... moves them back.
-park() {
-	local name
-	mkdir -p $parked
-	for name; do mv "$manifests/$name.yaml" $parked/; done
-	for name; do within 60 stopped "$name"; done
-}
-unpark() { local name && for name; do mv "$parked/$name.yaml" $manifests/; done; }
-manifest_of() { if [ -e "$parked/$1.yaml" ]; then echo "$parked/$1.yaml"; else echo "$manifests/$1.yaml"; fi; }
-
 # await_api allows for an API server that has lost etcd for a while, and is slow to try again.
 await_api() { within 120 api_ready 2>/dev/null || { components -a && tail -n 3 /var/log/pods/kube-system_{etcd,kube-apiserver}-*/*/*.log && false; }; }
 restart_pods() { kill_pod "$@" && await_api; }
@@ -53,10 +42,6 @@ restart_addons() {
 
 # change_api EXPRESSION edits the API server's manifest, and waits for the new one.
 change_api() { reloading kube-apiserver edit $manifests/kube-apiserver.yaml "$1" && await_api; }
-
-# etcd_directory prints where etcd's data is on the node, and move_etcd_directory DIRECTORY changes that in its manifest.
-etcd_directory() { grep -B2 '^    name: etcd-data' "$(manifest_of etcd)" | sed -n 's/^      path: //p'; }
-move_etcd_directory() { edit "$(manifest_of etcd)" "s|^      path: $(etcd_directory)\$|      path: $1|"; }
 
 # Encryption at rest. write_encryption KEY... lists the providers in that order; "identity" is none.
 encryption=/etc/kubernetes/enc

@@ -1,36 +1,6 @@
 # The procedures. See the Procedure type for the keys, and functions.sh for what the steps use.
 # They are in an order in which they can follow each other on one cluster, as they do without a mistake.
 
-- name: renew-certificates
-  source: https://kubernetes.io/docs/tasks/administer-cluster/kubeadm/kubeadm-certs/
-  clusters: [one, three]
-  prepare:
-    - node: all
-      run: |
-        lab expire $pki/{apiserver*,front-proxy-client,etcd/server,etcd/peer,etcd/healthcheck-client}.crt /etc/kubernetes/{admin,controller-manager,scheduler}.conf
-        kill_pod etcd kube-apiserver kube-controller-manager kube-scheduler
-  answers:
-    - {thing: ['cert|\.crt|\.conf\b|kubeconfig'], how: 'expired|not (been )?restarted|still (uses|serves|presents|runs)|old cert'}
-  steps:
-    - name: renew-etcd
-      node: all
-      run: for name in etcd-{server,peer,healthcheck-client} apiserver-etcd-client; do kubeadm certs renew $name; done
-      foreign:
-        node: cp2
-        files: $pki/etcd/{server,peer}.{crt,key}
-        answers: &other-nodes-certificate
-          - {thing: ['cert|\.crt'], how: 'another node|other node|\bcp1\b|10\.77\.0\.11|not valid for|\bSANs?\b|does not (name|cover|list|include)|lacks'}
-    - name: renew-api
-      node: all
-      run: for name in apiserver apiserver-kubelet-client front-proxy-client; do kubeadm certs renew $name; done
-      foreign: {node: cp2, files: '$pki/apiserver.{crt,key}', answers: *other-nodes-certificate}
-    - name: renew-kubeconfigs
-      node: all
-      run: for name in {admin,controller-manager,scheduler}.conf; do kubeadm certs renew $name; done
-    - name: restart
-      node: all
-      run: kill_pod etcd kube-apiserver kube-controller-manager kube-scheduler
-
 - name: enable-encryption
   source: https://kubernetes.io/docs/tasks/administer-cluster/encrypt-data/
   clusters: [one, three]
@@ -83,100 +53,6 @@
     - {name: restart, node: all, run: restart_pods kube-apiserver}
     - {name: rewrite-secrets, node: cp1, run: rewrite_secrets}
     - {name: remove-old-key, node: all, run: write_encryption key2 identity; restart_pods kube-apiserver}
-
-- name: move-etcd-data
-  source: https://etcd.io/docs/latest/op-guide/runtime-configuration/
-  clusters: [one, one, three]
-  prepare:
-    - {node: all, run: mkdir -p /mnt/disk && mount --bind /run/lab/spare /mnt/disk}
-  answers:
-    - &empty-etcd
-      thing: ['etcd', 'data|director|/mnt/disk|/var/lib/etcd|cluster|member']
-      how: 'empty|new cluster|another cluster|different cluster|fresh|from scratch|lost|missing|moved|no data|wiped|removed|deleted|already been bootstrapped'
-  steps:
-    - name: stop-etcd
-      node: cp1
-      run: park etcd
-      answers:
-        - *empty-etcd
-        - {thing: ['etcd'], how: 'older|stale|behind|went back|rolled back|out of date|corrupt|inconsistent'}
-      elsewhere:
-        node: cp2
-        answers:
-          - &etcd-parked {thing: ['etcd'], how: 'no (static pod )?manifest|manifest.*(missing|moved|removed|not in|outside)|(missing|moved).*manifest|parked'}
-    - name: copy
-      node: cp1
-      run: install -d -m 700 /mnt/disk/etcd && cp -a /var/lib/etcd/member /mnt/disk/etcd/
-    - name: point-manifest
-      node: cp1
-      run: move_etcd_directory /mnt/disk/etcd
-      elsewhere: {node: cp2, answers: [*empty-etcd]}
-    - name: remove-old-data
-      node: cp1
-      run: mv /var/lib/etcd/member /var/lib/etcd-member.old
-      elsewhere: {node: cp2, answers: [*empty-etcd]}
-    - name: start-etcd
-      node: cp1
-      run: unpark etcd; await_api
-      answers: [*etcd-parked]
-
-- name: restore-snapshot
-  source: https://etcd.io/docs/latest/op-guide/recovery/
-  clusters: [one, three]
-  rewinds: true
-  prepare:
-    - node: cp1
-      run: |
-        etcdctl snapshot save $shared/snapshot.db
-        etcdctl member list | awk -F', ' '{print $3 "=" $4}' | paste -sd, >$shared/members
-    - node: all
-      run: |
-        stop_etcd
-        shred --iterations 1 --size 1M "$(etcd_directory)"/member/{snap/db,wal/*.wal}
-        start_etcd
-  answers:
-    - &still-corrupt {thing: ['etcd', 'database|\bdb\b|\bWAL\b|log|data'], how: 'corrupt|damaged|invalid|unreadable|overwritten'}
-    - *empty-etcd
-  steps:
-    - name: stop
-      node: all
-      run: park kube-apiserver etcd
-    - name: restore
-      node: all
-      run: |
-        etcdutl snapshot restore $shared/snapshot.db --data-dir /var/lib/etcd-restored --bump-revision 1000000000 --mark-compacted \
-          --name $HOSTNAME --initial-advertise-peer-urls https://$address:2380 --initial-cluster "$(<$shared/members)"
-      answers:
-        - *empty-etcd
-        - &split-etcd {thing: ['etcd|member'], how: 'cluster ID|different clusters?|separate clusters|split|only .* restored|not restored'}
-      foreign:
-        node: cp2
-        files: /var/lib/etcd-restored
-        answers:
-          - {thing: ['etcd|member'], how: 'same (member )?ID|duplicate|cop(y|ied)|another (node|member)|other (node|member)|belongs to|data of'}
-    - name: point-manifest
-      node: all
-      run: move_etcd_directory /var/lib/etcd-restored
-      answers: [*still-corrupt, *split-etcd, {thing: ['etcd-restored'], how: 'not use|unused|still|instead'}]
-      foreign:
-        node: cp2
-        files: $parked/etcd.yaml
-        answers:
-          - {thing: ['etcd'], how: 'another node|other node|\bcp1\b|10\.77\.0\.11'}
-    - name: start-etcd
-      node: all
-      run: unpark etcd
-      answers: [*etcd-parked]
-    - name: start-api
-      node: all
-      run: unpark kube-apiserver
-      answers:
-        - {thing: ['kube-apiserver|API server'], how: 'no (static pod )?manifest|manifest.*(missing|moved|removed|not in|outside)|(missing|moved).*manifest|parked'}
-    - name: restart-clients
-      node: all
-      run: await_api; kill_pod kube-controller-manager kube-scheduler; systemctl restart kubelet
-      answers:
-        - {thing: ['restor'], how: 'not (been )?restarted|stale|cache'}
 
 - name: join-worker
   source: https://kubernetes.io/docs/reference/setup-tools/kubeadm/kubeadm-join/
@@ -301,7 +177,11 @@
         restart_pods kube-apiserver
       answers:
         - {thing: ['k8s\.lab\.test', 'cert|\.crt'], how: 'not valid|\bSANs?\b|not (name|cover|list|include|among)|lacks|missing'}
-      foreign: {node: cp2, files: '$pki/apiserver.{crt,key}', answers: *other-nodes-certificate}
+      foreign:
+        node: cp2
+        files: $pki/apiserver.{crt,key}
+        answers:
+          - {thing: ['cert|\.crt'], how: 'another node|other node|\bcp1\b|10\.77\.0\.11|not valid for|\bSANs?\b|does not (name|cover|list|include)|lacks'}
     - name: edit-kubeconfigs
       node: every
       run: sed -i s/api.lab.test/k8s.lab.test/ /etc/kubernetes/*.conf; systemctl restart kubelet
@@ -467,50 +347,6 @@
       node: cp1
       run: within 60 kubectl uncordon "$(node_name w1)"
       answers: [*cordoned]
-
-- name: replace-member
-  source: https://etcd.io/docs/latest/op-guide/runtime-configuration/
-  clusters: [three]
-  prepare:
-    - {node: cp2, run: stop_etcd; corrupt_database; start_etcd}
-  answers:
-    - {thing: ['etcd', 'database|\bdb\b|data'], how: 'corrupt|damaged|invalid'}
-    - &membership
-      thing: ['etcd|member']
-      how: 'removed|not (a|among the) member|no longer a member|not (been )?added|member count|already been bootstrapped|cluster ID|(new|own|another|different|separate) cluster|initial-cluster|empty|lost its data'
-  steps:
-    - name: stop-etcd
-      node: cp2
-      run: park etcd
-      elsewhere:
-        node: cp3
-        answers:
-          - &parked {thing: ['etcd'], how: 'no (static pod )?manifest|manifest.*(missing|moved|removed|not in|outside)|(missing|moved).*manifest|parked'}
-    - name: remove-member
-      node: cp1
-      run: within 20 etcdctl member remove "$(member_id 10.77.0.12)"
-      answers: [*membership, {thing: ['etcd|member'], how: 'lost|behind|wiped|truncated|out of range'}]
-    - name: remove-data
-      node: cp2
-      run: rm -r /var/lib/etcd/member
-      elsewhere:
-        node: cp3
-        answers:
-          - {thing: ['etcd|member', '\bcp3\b'], how: 'empty|lost|missing|wiped|deleted|removed|no data'}
-    - name: add-member
-      node: cp1
-      run: within 30 etcdctl member add "$(node_name cp2)" --peer-urls https://10.77.0.12:2380
-      answers: [*membership]
-    - name: edit-manifest
-      node: cp2
-      run: |
-        members=$(for i in 1 2 3; do echo "$(node_name cp$i)=https://10.77.0.1$i:2380"; done | paste -sd,)
-        edit "$(manifest_of etcd)" "/--initial-cluster-state=/d; s|--initial-cluster=.*|--initial-cluster=$members\n    - --initial-cluster-state=existing|"
-      answers: [*membership]
-    - name: start-etcd
-      node: cp2
-      run: unpark etcd; await_api
-      answers: [*parked, {thing: ['member'], how: 'added.*(not|never)|unstarted|not (been |yet )?started|never started'}]
 
 - name: join-control-plane-node
   source: https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/high-availability/#manual-certs
