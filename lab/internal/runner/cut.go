@@ -62,6 +62,9 @@ func (r *run) followWithCuts(ctx context.Context, report *Report, plan Plan) err
 		if report, err = Analyze(ctx, r.cluster, r.Coldplane, filepath.Join(r.dir, fmt.Sprint("cut-", round))); err != nil || finished && report.Recovery == nil {
 			return err
 		}
+		if err := report.choose(r.scenario.Expect.Choose); err != nil {
+			return err
+		}
 		if report.Recovery == nil {
 			return fmt.Errorf("no plan after cut %d: %s", round, report.Verdict.Summary)
 		}

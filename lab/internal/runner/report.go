@@ -91,6 +91,29 @@ func (r *Report) InternalErrors() (all []string) {
 	return all
 }
 
+func (r *Report) checkNoInternalError() error {
+	if all := r.InternalErrors(); all != nil {
+		return fmt.Errorf("checks ended in an error: %s", strings.Join(all, "; "))
+	}
+	return nil
+}
+
+// choose makes the option that keeps a directory the report's plan. It does nothing without a choice.
+func (r *Report) choose(path string) error {
+	var offered []string
+	for _, option := range r.Choices {
+		if option.Keeps.Path == path {
+			r.Recovery = &option
+			return nil
+		}
+		offered = append(offered, option.Keeps.Path)
+	}
+	if offered != nil {
+		return fmt.Errorf("the report offers a choice of %q, and expect.choose is %q", offered, path)
+	}
+	return nil
+}
+
 func (r *Report) checkCause(want scenario.Expect) error {
 	f, ok := r.Headline()
 	if !ok {
@@ -158,6 +181,14 @@ func (r *Report) checkQuiet() error {
 		}
 	}
 	return err
+}
+
+// checkHarmless allows an incident that has ended, such as a reboot.
+func (r *Report) checkHarmless() error {
+	if r.HasPlan() || len(r.Choices) > 0 || !strings.HasPrefix(r.Screen, "OK ") {
+		return fmt.Errorf("want OK and no plan: %s", r.Verdict.Summary)
+	}
+	return r.checkQuiet()
 }
 
 func (r *Report) checkUntouched() error {

@@ -75,6 +75,9 @@ func (r *run) play(ctx context.Context) error {
 	if err := r.Perform(ctx, "marker", scenario.Action{Run: writeMarker("marker")}); err != nil {
 		return err
 	}
+	if s.Stages != nil {
+		return r.playStages(ctx)
+	}
 	if err := r.Perform(ctx, "break", s.Break...); err != nil {
 		return err
 	}
@@ -95,16 +98,22 @@ func (r *run) play(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := report.checkCalls(calls); err != nil {
+	if err := errors.Join(report.checkCalls(calls), report.checkNoInternalError()); err != nil {
 		return err
 	}
 	if s.Expect.Advice != nil {
 		return r.takeAdvice(ctx, report)
 	}
+	if s.Expect.Harmless {
+		return errors.Join(report.checkHarmless(), r.Perform(ctx, "afterwards", s.Expect.Afterwards...))
+	}
 	if s.Expect.Plan == "" {
 		return report.checkUntouched()
 	}
 	if err := report.checkCause(s.Expect); err != nil || r.Capture {
+		return err
+	}
+	if err := report.choose(s.Expect.Choose); err != nil {
 		return err
 	}
 	plan, err := report.printedPlan(s.Expect.Plan)
@@ -142,7 +151,7 @@ func (r *run) checkRecovered(ctx context.Context, plan *Plan) error {
 			return err
 		}
 		report.Findings = slices.DeleteFunc(report.Findings, func(f Finding) bool { return f.Reason == r.scenario.Expect.Remains })
-		return report.checkQuiet()
+		return errors.Join(report.checkQuiet(), report.checkNoInternalError())
 	})
 	if err != nil {
 		return fmt.Errorf("second analysis: %w", err)

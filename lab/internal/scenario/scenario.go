@@ -29,6 +29,7 @@ type Scenario struct {
 	Reboot  bool            `json:"reboot"` // cut the power of all nodes once it does
 	OnBoot  []Action        `json:"onBoot"` // brings back what a real machine keeps over a reboot, and a node does not
 	Expect  Expect          `json:"expect"`
+	Stages  []Stage         `json:"stages"` // in the place of Break, Wait and Expect
 
 	// Containerd is the only major version that has the fault; 0 if all have it.
 	Containerd int `json:"containerd"`
@@ -81,6 +82,10 @@ type Expect struct {
 	Reason   string   `json:"reason"`   // of the headline finding; alternatives are separated by |
 	Mentions []string `json:"mentions"` // texts that the headline finding has
 	Plan     string   `json:"plan"`
+	// Choose is the data directory to go on with, if the report offers a choice.
+	Choose string `json:"choose"`
+	// Harmless says that Break breaks nothing, so there must be no ongoing incident and no plan.
+	Harmless bool `json:"harmless"`
 	// Outage says that the finding of Advice is the headline. Otherwise it must raise no alarm.
 	Outage bool `json:"outage"`
 	// Advice takes the place of Plan.
@@ -132,8 +137,11 @@ func Parse(name string, data []byte) (*Scenario, error) {
 		return nil, err
 	}
 	nodes = append(nodes, s.Options.Workers()...)
-	if broken := len(s.Break) > 0; broken != (s.Expect.Reason != "") || broken != (s.Expect.Plan != "" || s.Expect.Advice != nil) {
-		return nil, errors.New("break, expect.reason and expect.plan or expect.advice go together")
+	if err := s.checkStages(); err != nil {
+		return nil, err
+	}
+	if broken := len(s.Break) > 0 && !s.Expect.Harmless; broken != (s.Expect.Reason != "") || broken != (s.Expect.Plan != "" || s.Expect.Advice != nil) {
+		return nil, errors.New("break, expect.reason and expect.plan or expect.advice go together; with expect.harmless, break stands alone")
 	}
 	if s.Expect.Plan != "" && s.Expect.Advice != nil {
 		return nil, errors.New("expect.plan and expect.advice exclude each other")
@@ -152,7 +160,11 @@ func Parse(name string, data []byte) (*Scenario, error) {
 // Actions returns all of the scenario's actions.
 func (s *Scenario) Actions() []Advice {
 	all := slices.Clone(s.Expect.Advice)
-	for _, a := range slices.Concat(s.Break, s.Wait, s.OnBoot, s.Expect.Afterwards) {
+	plain := slices.Concat(s.Break, s.Wait, s.OnBoot, s.Expect.Afterwards)
+	for _, stage := range s.Stages {
+		plain = append(plain, stage.Do...)
+	}
+	for _, a := range plain {
 		all = append(all, Advice{Action: a})
 	}
 	return all
