@@ -15,7 +15,7 @@ import (
 // ExitDelay is the most that passes between a process's last words and its exit.
 const ExitDelay = time.Second
 
-// A Run is one process of a component, as the runtime, its log or both show it.
+// A Run is one process of a component, as the runtime, its log or both show it. Of the zero Run nothing is known.
 type Run struct {
 	Container *cri.Container // nil when the runtime does not report it
 	Log       *logs.Run      // nil when its log is not in the evidence
@@ -37,7 +37,7 @@ func (r Run) Ended() bool {
 	if r.Container != nil {
 		return r.Container.State == cri.Exited
 	}
-	return r.Log.Ended()
+	return r.Log != nil && r.Log.Ended()
 }
 
 // EndedAt is when it ended; zero when not known.
@@ -69,6 +69,8 @@ func (r Run) ExitCode() int {
 func (r Run) Attempt() int {
 	if r.Container != nil {
 		return r.Container.Attempt
+	} else if r.Log == nil {
+		return -1
 	}
 	return r.Log.Stream.Attempt
 }
@@ -77,6 +79,8 @@ func (r Run) Attempt() int {
 func (r Run) Pod() string {
 	if r.Container != nil {
 		return cmp.Or(r.Container.PodUID, r.Container.Sandbox)
+	} else if r.Log == nil {
+		return ""
 	}
 	return r.Log.Stream.PodUID
 }
@@ -141,6 +145,8 @@ func (r Run) Crashed() bool {
 func (r Run) Ref() bundle.Ref {
 	if r.Container != nil {
 		return r.Container.Where()
+	} else if r.Log == nil {
+		return bundle.Ref{}
 	}
 	if w := r.Log.Words; w != nil {
 		return r.Log.Stream.Ref(w.Line.Number, w.Line.Offset)
