@@ -25,7 +25,7 @@ func Analyze(ctx context.Context, c *cluster.Cluster, coldplane, dir string) (*R
 }
 
 // Collect leaves the bundle of every live node in dir.
-func Collect(ctx context.Context, c *cluster.Cluster, dir string) error {
+func Collect(ctx context.Context, c *cluster.Cluster, dir string, flags ...string) error {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return err
 	}
@@ -36,7 +36,7 @@ func Collect(ctx context.Context, c *cluster.Cluster, dir string) error {
 		// At its usual priority, collecting would starve on a busy host.
 		// The node's disk may be full, so the bundle goes to the directory that the nodes share.
 		name := n.Name + ".tar.zst"
-		if _, err := n.Run(ctx, c.AsOperator("TMPDIR=/run coldplane collect --quiet --low-priority=false -o $shared/"+name)); err != nil {
+		if _, err := n.Run(ctx, c.AsOperator("TMPDIR=/run coldplane collect --quiet --low-priority=false -o $shared/"+name+" "+strings.Join(flags, " "))); err != nil {
 			return err
 		}
 		return command.Run(ctx, "mv", c.Shared(name), filepath.Join(dir, name))

@@ -13,7 +13,7 @@ const mostRounds = 3
 // takeAdvice follows one report after another, until one has no plan and no node is still to come back.
 func (o *operator) takeAdvice(ctx context.Context) error {
 	for rounds := 0; ; rounds++ {
-		if o.last().changed() {
+		if last := o.last(); last.changed() || last.Later.rising() && o.advised() == nil {
 			if err := o.observe(ctx, stage{Name: "second-look"}, nil); err != nil {
 				return err
 			}

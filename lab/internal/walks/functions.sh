@@ -30,14 +30,19 @@ park() {
 }
 unpark() { [ ! -d $parked ] || find $parked -name '*.yaml' -exec mv -t $manifests {} +; }
 
-# applying COMMAND... waits for etcd to end if the command changes its manifest. The kubelet may ignore the change.
+# applying COMMAND... waits for a new etcd if the command changes the manifest of one that runs.
+# The kubelet may ignore the change. If not, it first waits for an API server that has lost its etcd.
 applying() {
-	local before pid
-	before=$(cat $manifests/etcd.yaml 2>&1) || true
+	local manifest pid log
+	manifest=$(cat $manifests/etcd.yaml 2>&1) || true
 	pid=$(pgrep -xo etcd) || true
+	log=$(etcd_log)
 	"$@"
-	[ -z "$pid" ] || [ "$before" = "$(cat $manifests/etcd.yaml 2>&1)" ] || within 20 test ! -e "/proc/$pid" || true
+	[ -n "$pid" ] && [ "$manifest" != "$(cat $manifests/etcd.yaml 2>&1)" ] || return 0
+	within 20 test ! -e "/proc/$pid" && within 90 etcd_log_is_not "$log" || true
 }
+etcd_log() { ls -t /var/log/containers | grep -m 1 ^etcd- || true; }
+etcd_log_is_not() { case $(etcd_log) in "" | "$1") false ;; esac; }
 
 etcd_manifest() { if [ -e $manifests/etcd.yaml ]; then echo $manifests/etcd.yaml; else echo $parked/etcd.yaml; fi; }
 edit_etcd() { applying edit "$(etcd_manifest)" "$1"; }

@@ -132,7 +132,7 @@ func (o *operator) observe(ctx context.Context, s stage, failure error) (err err
 }
 
 func (o *operator) collect(ctx context.Context, s *stage, dir string) (err error) {
-	failure := runner.Collect(ctx, o.cluster, dir)
+	failure := runner.Collect(ctx, o.cluster, dir, "--rate=0")
 	if s.Later, err = probe(ctx, o.cluster, o.disturbed); err != nil {
 		return err
 	}

@@ -17,21 +17,24 @@ const (
 	takeoverTime = 50 * time.Second
 )
 
-// patience returns how long probes must stay the same to count as settled. It is longer while something may be on its way up.
+// rising reports a node where something is missing that has all it needs to come up by itself.
+func (p probes) rising() bool {
+	return p.any(func(n nodeProbe) bool { return n.Quorum && !n.Alarm && n.APIManifest && !n.Leases })
+}
+
+// patience returns how long probes must stay the same to count as settled.
 func (p probes) patience() time.Duration {
 	switch {
 	case !p.any(func(n nodeProbe) bool { return n.failure() != "" }):
 		return probePause
-	case p.any(func(n nodeProbe) bool { return n.API && !n.Alarm && !n.Leases }):
+	case p.rising():
 		return takeoverTime
-	case p.any(func(n nodeProbe) bool { return n.Quorum && n.APIManifest && !n.API }):
-		return 2 * restartTime
 	}
 	return restartTime
 }
 
 // settle probes until the answers stay the same. If they are those of known, which has settled before, it returns at once.
-// A thorough wait gives any failure the time of a takeover.
+// A thorough wait is twice as patient: after an outage, a scheduler may back off for a minute before it asks for its lease.
 func settle(ctx context.Context, c *cluster.Cluster, since time.Time, known probes, thorough bool) (probes, error) {
 	var last probes
 	for began, changed := time.Now(), time.Now(); ; {
@@ -43,8 +46,8 @@ func settle(ctx context.Context, c *cluster.Cluster, since time.Time, known prob
 			last, changed = now, time.Now()
 		}
 		patience := now.patience()
-		if thorough && now.failures() != nil {
-			patience = takeoverTime
+		if thorough {
+			patience *= 2
 		}
 		if time.Since(changed) >= patience || time.Since(began) > settleLimit {
 			return now, nil
