@@ -134,7 +134,7 @@ func aggregated(p *analyze.Pass) error {
 		}
 		where := v.Spec.Service.Namespace + "/" + v.Spec.Service.Name
 		text := msg.Sprintf("APIService %s is unavailable (%s).", v.Metadata.Name, c.Reason)
-		if dated && !c.LastTransitionTime.IsZero() {
+		if dated && !c.LastTransitionTime.IsZero() && age > 0 {
 			text = msg.Sprintf("APIService %s has been unavailable for %s (%s).", v.Metadata.Name, msg.Duration(age), c.Reason)
 		}
 		ev := []analyze.Evidence{analyze.See(o.Ref, fmt.Sprintf("Available=False %s: %s", c.Reason, c.Message))}

@@ -116,7 +116,7 @@ func plain(p *analyze.Pass, set *objects.Set) {
 		var types []string
 		lacking := defect.OnlyEncrypted{File: c.Ref.Origin}
 		for _, t := range set.Store.Types {
-			resource := etcdstore.Resource(t.Type)
+			resource := groupResource(t.Type)
 			if c.rule(resource) == nil || c.reads(resource, "identity", "") {
 				continue
 			}
@@ -180,7 +180,7 @@ func missingKey(p *analyze.Pass) error {
 		found = true
 		lacks := map[string]*miss{}
 		for _, e := range enc {
-			resource := etcdstore.Resource(e.typ)
+			resource := groupResource(e.typ)
 			if c.reads(resource, e.f.Provider, e.f.Key) {
 				continue
 			}

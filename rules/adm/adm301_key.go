@@ -55,7 +55,7 @@ func (c *encryptionConfig) readsAll(set *objects.Set) bool {
 			if f.Encoding != etcdstore.Encrypted {
 				provider = "identity"
 			}
-			if f.Live > 0 && t.Type != etcdstore.Foreign && !c.reads(etcdstore.Resource(t.Type), provider, f.Key) {
+			if f.Live > 0 && t.Type != etcdstore.Foreign && !c.reads(groupResource(t.Type), provider, f.Key) {
 				return false
 			}
 		}

@@ -174,7 +174,7 @@ func leftovers(p *analyze.Pass, c serverConfig, set *objects.Set) {
 			continue
 		}
 		resource := etcdstore.Resource(t.Type)
-		r := c.rule(resource)
+		r := c.rule(groupResource(t.Type))
 		if r == nil || len(r.Providers) == 0 {
 			continue
 		}

@@ -7,9 +7,11 @@ import (
 	"strings"
 
 	"coldplane/analyze"
+	"coldplane/analyze/etcdstore"
 	"coldplane/analyze/staticpod"
 	"coldplane/analyze/yamlfile"
 	"coldplane/bundle"
+	"coldplane/internal/evidence/kubetypes"
 	"coldplane/internal/model/config"
 	"coldplane/internal/text/msg"
 )
@@ -149,12 +151,29 @@ func (c *encryptionConfig) rule(resource string) *encRule {
 	return nil
 }
 
+// groupResource names a stored type as an encryption configuration does: "secrets", "deployments.apps".
+func groupResource(typ string) string {
+	resource := etcdstore.Resource(typ)
+	if group, _, ok := strings.Cut(typ, "/"); ok && strings.Contains(group, ".") {
+		return resource + "." + group
+	}
+	for _, g := range kubetypes.Builtin {
+		if slices.ContainsFunc(g.Types, func(t kubetypes.Type) bool { return t.Resource == resource }) {
+			if group, _, ok := strings.Cut(g.APIVersion, "/"); ok {
+				return resource + "." + group
+			}
+			break
+		}
+	}
+	return resource
+}
+
 func (c *encryptionConfig) ruleIndex(resource string) int {
+	name, group, _ := strings.Cut(resource, ".")
 	for i, r := range c.Rules {
 		if slices.ContainsFunc(r.Resources, func(x string) bool {
-			group, _, _ := strings.Cut(resource, ".")
-			return x == resource || x == "*.*" || x == "*." && !strings.Contains(resource, ".") || x == group ||
-				strings.HasPrefix(x, "*.") && strings.HasSuffix(resource, x[1:])
+			n, g, _ := strings.Cut(x, ".")
+			return x == "*.*" || g == group && (n == name || n == "*")
 		}) {
 			return i
 		}
