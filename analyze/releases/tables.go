@@ -135,6 +135,16 @@ func RemovedIn(component, name string, minor int) int {
 	return 0
 }
 
+// NearestMinor returns the minor of a component that has a table and is nearest to one. Most names outlast
+// a release, so that table tells what a name was meant to be which the component itself has rejected.
+func NearestMinor(component string, minor int) int {
+	span := slices.Sorted(maps.Keys(loadFlags().span[component]))
+	if len(span) == 0 {
+		return minor
+	}
+	return min(max(minor, span[0]), span[len(span)-1])
+}
+
 // Nearest returns a flag the component of that minor knows and that is one
 // edit away from name, for a hint; "" when there is none.
 func Nearest(component, name string, minor int) string {

@@ -104,6 +104,9 @@ func unknownFlags(p *analyze.Pass) error {
 			continue
 		}
 		r, refused, known := running.Refused(t, v.Minor)
+		if !known && refusal(log, t) != nil {
+			r, refused, known = running.Refused(t, releases.NearestMinor(t.Component, v.Minor))
+		}
 		if v.Major != 1 && t.Component != staticpod.Etcd || v.Major != 3 && t.Component == staticpod.Etcd || !known {
 			if !unknown[t.Component] {
 				unknown[t.Component] = true
@@ -250,13 +253,14 @@ func reportUnknownFlag(p *analyze.Pass, t running.Token, v *running.Version, r r
 	if flag, _, _ := strings.Cut(t.Text, "="); t.Kind != running.FlagToken && strings.HasPrefix(flag, "--") {
 		f.Args.Flag, f.Text = flag[2:], msg.Sentences(f.Text, msg.Sprintf("See --%s.", flag[2:]))
 	}
+	minor := releases.NearestMinor(t.Component, v.Minor)
 	if sev != report.Medium {
-		f.Args.Change = without(p, t, v.Minor)
+		f.Args.Change = without(p, t, minor, minor == v.Minor)
 	}
 	if f.Args.Change.Op == report.RenameFlag {
 		r.Hint = f.Args.Change.Value
 	}
-	d := unwanted(p.Node(), t, cmp.Or(meantItem(t, r, v.Minor), r.Hint))
+	d := unwanted(p.Node(), t, cmp.Or(meantItem(t, r, minor), r.Hint))
 	if f.Args.Change.Op == "" && !r.Locked && r.Presence != releases.Removed {
 		d.State = defect.Unknown
 	}
@@ -300,7 +304,8 @@ func accepts(c *cri.Container, t running.Token, v *running.Version) bool {
 }
 
 // without is the edit after which a component no longer has a token that its release refuses. A misspelled one is corrected.
-func without(p *analyze.Pass, t running.Token, minor int) (none report.Change) {
+// Unless the minor is the component's own, the other items of a list stay: they may be new.
+func without(p *analyze.Pass, t running.Token, minor int, own bool) (none report.Change) {
 	c := config.Of(p, p.Node(), t.Component)
 	if c == nil || t.Source != running.InManifest {
 		return none
@@ -316,7 +321,7 @@ func without(p *analyze.Pass, t running.Token, minor int) (none report.Change) {
 	rest := flag.List()
 	for _, item := range running.FlagTokens(t.Component, flag) {
 		r, refused, _ := running.Refused(item, minor)
-		if !refused || item.Kind != t.Kind || item.Text != t.Text {
+		if !refused || item.Kind != t.Kind || item.Text != t.Text || !own && item.Name != t.Name {
 			continue
 		}
 		if meant := meantItem(item, r, minor); meant != "" {

@@ -72,12 +72,13 @@ func (c candidate) invalidFlag(out *Culprit, m *message) {
 		}
 	case unknownFlag.MatchString(m.text):
 		out.Reason, out.What = reason.UnknownFlag, msg.Sprintf("the unknown flag %s", out.What)
-		out.Args.Change = UnknownFlag(c.pass, c.node, c.program, c.minor(), c.Flag)
+		minor := releases.NearestMinor(c.program, c.minor())
+		out.Args.Change = UnknownFlag(c.pass, c.node, c.program, minor, c.Flag)
 		if d.State = defect.Unknown; out.Args.Change.Op == report.RemoveFlag {
 			d.State = defect.Unwanted
 		} else if joined := withEquals(c.Flag); joined != "" {
 			d.Name, d.Right = c.text(), change.Masked(joined)
-		} else if near := cmp.Or(out.Args.Change.Value, releases.Nearest(c.program, c.Name, c.minor())); near != "" && near != c.Name {
+		} else if near := cmp.Or(out.Args.Change.Value, releases.Nearest(c.program, c.Name, minor)); near != "" && near != c.Name {
 			d.Right = "--" + near
 		}
 	case meant(c.Name, c.Value, m.text) != "":
