@@ -10,6 +10,7 @@ import (
 	"coldplane/analyze/host"
 	"coldplane/bundle/hostfacts"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/syserr"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
@@ -20,13 +21,15 @@ type probes struct {
 	failedReads []analyze.Evidence // and those that did not
 	// endpoint is the first failure at the address that clients use, at whichever step.
 	endpoint *Status
+	served   bool // a read succeeded there
+	// silent counts the control plane nodes whose own API server gave no answer at all.
+	silent int
 }
 
 // probes counts a worker's failure only as that of the endpoint, and only if no other node
 // could read there: the worker may be cut off.
 func (e *evidence) probes() (out probes) {
 	var fromWorker *Status
-	served := false
 	for _, n := range e.nodes {
 		ladder, err := host.Ladder.Of(e.c, n.Node)
 		if err != nil {
@@ -48,15 +51,17 @@ func (e *evidence) probes() (out probes) {
 			case rung.Step == "get" && failed:
 				out.failedReads = append(out.failedReads, seen)
 			case rung.Step == "get":
-				out.reads, served = out.reads+1, served || name == "endpoint"
+				out.reads, out.served = out.reads+1, out.served || name == "endpoint"
+			case failed && name == "local" && (rung.Step == "tcp" || syserr.Classify(rung.Error).Connection == "timeout"):
+				out.silent++
 			}
 			if failed && name == "endpoint" && *first == nil {
-				*first = &Status{Name: report.FunctionAPI, State: report.FunctionFailing, Partial: true, FromWorker: n.onlyWorker(), Evidence: []analyze.Evidence{seen},
+				*first = &Status{Name: report.FunctionAPI, State: report.FunctionFailing, FromWorker: n.onlyWorker(), Evidence: []analyze.Evidence{seen},
 					Text: msg.Sprintf("the API does not answer at %s (%s)", target.URL, problem)}
 			}
 		}
 	}
-	if !served {
+	if !out.served {
 		out.endpoint = cmp.Or(out.endpoint, fromWorker)
 	} else if out.endpoint != nil {
 		out.endpoint.Intermittent = true
@@ -86,9 +91,11 @@ func (e *evidence) api() Status {
 	switch {
 	case tried > 0 && p.reads == 0:
 		s.State, s.Evidence, s.Text = report.FunctionFailing, p.failedReads, msg.Sprintf("0 of %d authenticated reads succeeded", tried)
-	case total > 0 && len(servers.broken) == total:
+	case total > 0 && len(servers.broken) == total && !(p.served && e.controlPlaneNodes() > total): // else one that was not collected answers
 		s.State, s.Evidence, s.Text = report.FunctionFailing, servers.broken, msg.Sprintf("0 of %d API servers running", total)
 	case p.endpoint != nil:
+		// A server may work behind an endpoint that fails.
+		p.endpoint.Partial = p.endpoint.FromWorker || p.reads > 0 || p.silent < total || total == 0 && e.controlPlaneNodes() > len(e.nodes)
 		return *p.endpoint
 	case tried == 0 && servers.up == 0:
 		s.State, s.Text = report.FunctionUnknown, msg.Text("no probe results or container states for the API servers")

@@ -78,3 +78,20 @@ func TestServicesNeedAConnectionThroughOne(t *testing.T) {
 		}
 	}
 }
+
+func TestTheControlPlaneIsDownIfNoProbeIsAnswered(t *testing.T) {
+	const refused, hangs, served = `{"step":"tcp","error":"connection refused"}`, `{"step":"tls","error":"i/o timeout"}`, `{"step":"get","ok":true}`
+	for _, c := range []struct{ container, local, want string }{
+		{"etcd", refused, report.Dead}, {"kube-apiserver", hangs, report.Dead}, {"kube-apiserver", served, report.PlaneDegraded},
+	} {
+		set := bundletest.Open(t, map[string]string{
+			"probe/ladder.json":                  `[{"name":"endpoint","url":"https://api:6443","rungs":[` + refused + `]},{"name":"local","url":"https://cp1:6443","rungs":[` + c.local + `]}]`,
+			"crictl/ps.json":                     `{"containers":[{"id":"a1","metadata":{"name":"` + c.container + `"},"state":"CONTAINER_RUNNING"}]}`,
+			"etc/kubernetes/manifests/etcd.yaml": "apiVersion: v1\nkind: Pod\nmetadata: {name: etcd}\nspec: {containers: [{name: etcd, image: etcd}]}\n",
+		})
+		functions, _ := OfCluster.Get(analyze.New(t.Context(), set, analyze.Options{}).Ctx(nil))
+		if got, why := functions.ControlPlane(); got != c.want {
+			t.Errorf("%+v: %s, because %s", c, got, why)
+		}
+	}
+}
