@@ -47,7 +47,8 @@ func (l *lister) rest(others, well bool) {
 		if slices.Contains(l.effects, f.ID) {
 			continue
 		}
-		if f.Severity.AtLeast(report.Medium) || f.Severity == report.Low && well {
+		leftToDo := f.Reason == "StaleKubeconfig" && l.r.Verdict.Control == report.PlaneUp // the last step of a renewal
+		if f.Severity.AtLeast(report.Medium) || f.Severity == report.Low && (well || leftToDo) {
 			ids = append(ids, f.ID)
 		}
 	}
