@@ -8,6 +8,7 @@ import (
 	"coldplane/internal/advice/recovery"
 	"coldplane/internal/advice/remedy"
 	"coldplane/internal/diagnosis/cause"
+	"coldplane/internal/diagnosis/propose"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
@@ -69,8 +70,10 @@ func (d *Diagnosis) otherCauses(found cause.Result) (out []*report.Finding) {
 // steps are those for the defects of some findings, or else their rules', as the distribution needs them.
 func (d *Diagnosis) steps(findings []report.Finding) (out []report.Step) {
 	for _, f := range findings {
-		steps := remedy.For(d.Platform, f.Defect)
-		if steps == nil {
+		var steps []report.Step
+		if _, waits := f.Defect.(propose.TooEarly); waits {
+			steps = []report.Step{look.Host(msg.Text("Wait two minutes without changing anything, then collect and analyze again."), "sudo coldplane collect")}
+		} else if steps = remedy.For(d.Platform, f.Defect); steps == nil {
 			steps = f.Fix
 		}
 		for _, s := range steps {

@@ -7,11 +7,13 @@ import (
 	"strings"
 
 	"coldplane/analyze/kubelet"
+	"coldplane/analyze/objects"
 	"coldplane/bundle"
 	"coldplane/internal/diagnosis/cause"
 	"coldplane/internal/diagnosis/observe"
 	"coldplane/internal/diagnosis/observe/owner"
 	"coldplane/internal/diagnosis/observe/streak"
+	"coldplane/internal/diagnosis/state"
 	"coldplane/internal/model/blame"
 	"coldplane/internal/model/change"
 	"coldplane/internal/model/component"
@@ -41,7 +43,7 @@ func (c *CaseFile) changes(r cause.Root) (out []cause.Lead) {
 				return (x.isObject() || f.Node == "" || f.Node == x.Node) && x.Time.Sub(f.First) <= change.OnsetError && x.namedIn(syserr.Unquote(f.Text))
 			}
 			switch {
-			case class == reason.Quota && !(x.lowersQuota() && r.Dated): // a quota is raised to repair
+			case class == reason.Quota && !(x.lowersQuota() && r.Dated && !c.fittedAfter(x)): // a quota is raised to repair
 			case r.Kind == report.Fault && (x.field == nil || bringsFile(x, before)): // the fault says what is wrong in that file
 			case r.Kind == report.Fault && c.restsOn(r, x):
 				out = append(out, c.lead(r, x, cause.Cited))
@@ -57,6 +59,20 @@ func (c *CaseFile) changes(r cause.Root) (out []cause.Lead) {
 		}
 	}
 	return append(out, c.byOnset(r, before)...)
+}
+
+// fittedAfter reports that etcd went on accepting writes after it had started with an edit.
+func (c *CaseFile) fittedAfter(x edit) bool {
+	stored, err := objects.Cluster.Get(c.Engine.Ctx(nil))
+	if err != nil {
+		return false
+	}
+	last, _ := stored.LastWrite()
+	return slices.ContainsFunc(c.ComponentLanes(component.Etcd), func(l *state.Lane) bool {
+		return l.Node == x.Node && slices.ContainsFunc(l.Processes, func(p state.Process) bool {
+			return p.From.After(x.Time) && last.Time.Sub(state.Latest(p.From, p.Ready)) > change.OnsetError
+		})
+	})
 }
 
 // isEdit leaves out what only starts something again.

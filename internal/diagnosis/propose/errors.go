@@ -94,7 +94,7 @@ func (t outage) meaning(f observe.Failure) (l cause.Lead) {
 	case f.Step != "" && f.Unanswered():
 		l = t.otherEnd(f)
 	case f.Step == syserr.Storage:
-		l = stated("", msg.Sprintf("The etcd database had reached its quota (NOSPACE), so the writes of %s were refused.", who), f.Evidence)
+		l = stated("etcd.yaml", msg.Sprintf("The etcd database had reached its quota (NOSPACE), so the writes of %s were refused.", who), f.Evidence)
 		l.At.Component = component.EtcdCluster
 	}
 	return l

@@ -116,12 +116,12 @@ func (c *CaseFile) recorded(in state.Period) (out []cause.Hypothesis) {
 			if slices.ContainsFunc(c.ComponentLanes(component.APIServer), func(l *state.Lane) bool { return l.RanThrough(state.Around(e.Time, state.Shortest, state.Shortest)) }) {
 				text = msg.Sentences(text, msg.Text("kube-apiserver was not restarted with it, and kept its old cache."))
 			}
-			add(e.Node, component.Etcd, reason.StaleAfterRestore, measured(text, *e.Ref))
+			add(e.Node, component.Etcd, reason.StaleAfterRestore, measured(text, *e.Ref), component.StaticPods...)
 		}
 	}
 	for _, a := range c.AlarmsIn(in) {
 		if disarmed := !a.Disarmed.Ref.IsZero(); a.Kind == "NOSPACE" && a.From.Sub(in.From) <= state.Lag && (disarmed || a.Within(in).Length() >= in.Length()/2) {
-			l := stated("", msg.Text("The etcd database reached its quota, and etcd raised a NOSPACE alarm."), a.First, a.Disarmed)
+			l := stated("etcd.yaml", msg.Text("The etcd database reached its quota, and etcd raised a NOSPACE alarm."), a.First, a.Disarmed)
 			if disarmed {
 				l.Acts = []cause.Act{{At: a.To, Part: report.PartRepair, Text: msg.Text("The alarm was disarmed."), Evidence: a.Disarmed}}
 			}
@@ -155,10 +155,19 @@ func (c *CaseFile) failedToStartBefore(boot report.Event, in state.Period) bool 
 	})
 }
 
-// stoppedFor reports that an incident began with the orderly stop of the etcd that was then restored. Otherwise the restore was its repair.
+// stoppedFor reports that an incident began with the orderly stop of the etcd that was then restored, or of an
+// API server ahead of it. Otherwise the restore was its repair.
 func (c *CaseFile) stoppedFor(restore report.Event, in state.Period) bool {
+	stops := state.Around(in.From, state.Retry, state.Retry)
+	asked := func(x state.Process) bool { return stops.Has(x.Asked) }
+	if slices.ContainsFunc(c.ComponentLanes(component.APIServer), func(l *state.Lane) bool {
+		i := slices.IndexFunc(l.Processes, asked)
+		return i >= 0 && i+1 < len(l.Processes) && restore.Time.Sub(l.Processes[i+1].From) <= state.Retry
+	}) {
+		stops.To = state.Latest(stops.To, restore.Time)
+	}
 	return slices.ContainsFunc(c.ComponentLanes(component.Etcd), func(l *state.Lane) bool {
-		i := slices.IndexFunc(l.Processes, func(x state.Process) bool { return state.Around(in.From, state.Retry, state.Retry).Has(x.Asked) })
+		i := slices.IndexFunc(l.Processes, asked)
 		return l.Node == restore.Node && i >= 0 && i+1 < len(l.Processes) && state.Around(restore.Time, state.Retry, state.Retry).Has(l.Processes[i+1].From)
 	})
 }

@@ -67,15 +67,21 @@ func (t outage) stopped() (none cause.Lead) {
 	tried := func(f observe.Failure) bool {
 		return f.Starting() && f.Component == t.Component && state.During(f).Near(state.Period{From: x.To, To: next.From}, 0)
 	}
-	restored := func(e report.Event) bool {
-		return e.Change.Type == change.Manifest && e.Node == t.Node && e.Component == t.Component && t.spans(e)
-	}
+	written, known := t.manifestWritten()
 	switch {
-	case x.Pod != "" && (slices.ContainsFunc(t.Host.Failures, tried) || !slices.ContainsFunc(t.file.Changes, restored)):
+	case x.Pod != "" && slices.ContainsFunc(t.Host.Failures, tried):
+		return none
+	case known && x.Pod != next.Pod && state.Around(x.Asked, state.Retry, state.Instant).Has(written.Time) && t.endedWith(next):
+		l.Text = msg.Sprintf("%s on %s was changed, and the kubelet took %s to restart %s.", t.manifest(), t.Node, msg.Duration(next.From.Sub(x.Asked)), t.Component)
+		l.Things, l.Acts = []string{t.manifest()}, l.Acts[1:]
+	case x.Pod != "" && !(known && t.spans(written)) && !t.leftStopped(x, next):
 		return none
 	case x.Pod != "": // the kubelet stops a static pod without a successor only if it has no manifest for it
-		l.Text, l.Acts = msg.Sprintf("The kubelet stopped %s, because its manifest was missing or invalid.", t.Name()), l.Acts[:1]
-		if errs := t.newErrors(func(f observe.Failure) bool { return strings.Contains(f.Evidence.Excerpt, string(t.Component)+".yaml") }); errs != nil {
+		l.Text = msg.Sprintf("The kubelet stopped %s, because its manifest was missing or invalid.", t.Name())
+		if known && t.spans(written) { // that is the repair
+			l.Acts = l.Acts[:1]
+		}
+		if errs := t.newErrors(func(f observe.Failure) bool { return strings.Contains(f.Evidence.Excerpt, t.manifest()) }); errs != nil {
 			l.Text, l.Evidence = msg.Sentences(l.Text, msg.Sprintf(`The error was "%s".`, errs[0].Gist())), published(errs[0].Evidence, x.End)
 		}
 	case !x.Watched || x.Container != "": // nothing says that a service runs it
@@ -84,19 +90,55 @@ func (t outage) stopped() (none cause.Lead) {
 	return l
 }
 
-// manifestReplaced holds if another version of a static pod ran for just the time of the outage.
-func (t outage) manifestReplaced() []cause.Lead {
+func (t outage) manifest() string { return string(t.Component) + ".yaml" }
+
+// manifestWritten returns the last write of the component's manifest.
+func (t outage) manifestWritten() (report.Event, bool) {
+	for _, e := range slices.Backward(t.file.Changes) {
+		if isEdit(e) && e.Change.Type == change.Manifest && e.Change.Action != "deleted" && e.Node == t.Node && e.Component == t.Component {
+			return e, true
+		}
+	}
+	return report.Event{}, false
+}
+
+// endedWith reports that the start of a process was all that the incident waited for.
+func (t outage) endedWith(x state.Process) bool {
+	return !x.Brief() && t.Length() <= providerDelay && t.incident.To.Sub(x.From) <= providerDelay
+}
+
+// leftStopped reports that a kubelet and a runtime which ran left a pod stopped, and then started the same version
+// in a new sandbox. A manifest that is moved away and back keeps its time, so this is its only trace.
+func (t outage) leftStopped(x, next state.Process) bool {
+	ran := func(of report.ComponentName) bool {
+		l := t.Host.Lane(of)
+		return l != nil && l.RanThrough(state.Around(x.Asked, state.Instant, state.Shortest))
+	}
+	return x.Pod == next.Pod && ran(component.Kubelet) && ran(component.Runtime) &&
+		slices.ContainsFunc(t.Host.Sandboxes, func(s state.Sandbox) bool {
+			return s.UID == x.Pod && state.Around(next.From, state.Retry, 0).Has(s.Started)
+		})
+}
+
+// editedPod returns the new version of a static pod with which the outage began.
+func (t outage) editedPod() (edited state.Sandbox, ok bool) {
 	all := slices.DeleteFunc(slices.Clone(t.Host.Sandboxes), func(s state.Sandbox) bool { return !s.Runs(t.Component) })
 	first := slices.IndexFunc(all, func(s state.Sandbox) bool { return !s.Started.Before(t.From.Add(-2 * state.Instant)) })
 	stoppedFirst := slices.ContainsFunc(t.Processes, func(x state.Process) bool { return state.Around(t.From, state.Instant, state.Instant).Has(x.Asked) })
 	if first < 0 || !t.Has(all[first].Started.Add(2*state.Instant)) || all[first].Started.Sub(t.From) > state.Lag && !stoppedFirst {
+		return edited, false
+	}
+	edited, before := all[first], t.PodAt(t.From.Add(-2*state.Instant))
+	return edited, before != "" && edited.UID != "" && before != edited.UID
+}
+
+// manifestReplaced holds if another version of a static pod ran for just the time of the outage.
+func (t outage) manifestReplaced() []cause.Lead {
+	edited, ok := t.editedPod()
+	if !ok || t.PodAt(t.To.Add(state.Instant)) == edited.UID {
 		return nil
 	}
-	edited, before, after := all[first], t.PodAt(t.From.Add(-2*state.Instant)), t.PodAt(t.To.Add(state.Instant))
-	if before == "" || edited.UID == "" || before == edited.UID || after == edited.UID {
-		return nil
-	}
-	file := string(t.Component) + ".yaml"
+	file := t.manifest()
 	l := cause.Lead{IsChange: true, Basis: cause.Onset, Grounds: report.GroundsOnset, Things: []string{file}, Evidence: published(edited.Evidence),
 		Text: msg.Sprintf("%s on %s was changed, and %s did not work until it was changed again.", file, t.Node, t.Component),
 		Acts: []cause.Act{{At: t.From, Part: report.PartChange, Text: msg.Sprintf("The kubelet replaced %s, because its manifest had changed.", t.Component), Evidence: edited.Evidence}}}

@@ -2,6 +2,7 @@ package propose
 
 import (
 	"cmp"
+	"slices"
 
 	"coldplane/analyze"
 	"coldplane/internal/diagnosis/cause"
@@ -25,7 +26,7 @@ func (c *CaseFile) Trace(r cause.Root) []cause.Lead {
 	if t, past := r.Source.(outage); past {
 		return t.leads(r)
 	}
-	return append(c.changes(r), c.conditions(r)...)
+	return slices.Concat(c.changes(r), c.conditions(r), c.recovering(r))
 }
 
 // Settings makes leads of the flags and files that the errors of a failure may be about.

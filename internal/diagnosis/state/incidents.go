@@ -1,6 +1,7 @@
 package state
 
 import (
+	"cmp"
 	"iter"
 	"slices"
 	"time"
@@ -72,19 +73,39 @@ func (tl *Timeline) Incidents(r *report.Report) iter.Seq[Incident] {
 func (tl *Timeline) splitAtCause(all []Incident, root *report.Finding) []Incident {
 	last := len(all) - 1
 	changed := tl.blamedChange(root, all[last].From.Add(Lag))
-	if changed.IsZero() {
-		return all
+	if root != nil && root.Reason == reason.NoSpaceAlarm {
+		changed = cmp.Or(changed, tl.filledUp(all[last].Period))
 	}
-	before := Period{all[last].From, all[last].From}
+	return append(all[:last:last], tl.split(all[last], changed)...)
+}
+
+// filledUp is when etcd raised a NOSPACE alarm in an incident that had begun otherwise, and after writes had worked again. It is zero if it did not.
+func (tl *Timeline) filledUp(in Period) time.Time {
+	for _, a := range tl.AlarmsIn(in) {
+		if a.Kind == "NOSPACE" && a.From.Sub(in.From) > Lag && a.From.Before(in.To) && !tl.Failed(report.FunctionWrites, Around(a.From, Retry, -Instant)) {
+			return a.From
+		}
+	}
+	return time.Time{}
+}
+
+// split parts an incident at a time, unless that is zero.
+func (tl *Timeline) split(in Incident, changed time.Time) []Incident {
+	if changed.IsZero() {
+		return []Incident{in}
+	}
+	before := Period{in.From, in.From}
 	for _, l := range tl.Watched() {
 		for _, s := range l.Broken(Period{before.From, changed}) {
 			before = before.With(s.Period)
 		}
 	}
-	return append(all[:last:last], Incident{Period: before, Overtaken: before.To.Equal(changed)}, Incident{Period: Period{changed, tl.To}, Ongoing: true})
+	in.From = changed
+	return []Incident{{Period: before, Overtaken: before.To.Equal(changed)}, in}
 }
 
-// findIncidents takes what was broken for long, and adds the short failures that touch it. Two are one if little lies between them.
+// findIncidents takes what was broken for long, and adds the short failures that touch it. Two are one if little lies between them,
+// unless an edit began the second.
 // onset is that of the incident that goes on, or zero.
 func (tl *Timeline) findIncidents(onset time.Time) (out []Incident) {
 	ongoing := !onset.IsZero()
@@ -105,10 +126,30 @@ func (tl *Timeline) findIncidents(onset time.Time) (out []Incident) {
 		long, all = append(long, p), append(all, p)
 	}
 	all = slices.DeleteFunc(Joined(all, touch), func(p Period) bool { return !slices.ContainsFunc(long, func(l Period) bool { return p.Has(l.From) }) })
-	for _, p := range Joined(all, Shortest) {
-		out = append(out, Incident{Period: p, Ongoing: !p.To.Before(tl.To)})
+	var joined []Period
+	for _, p := range all {
+		if last := len(joined) - 1; last >= 0 && joined[last].Near(p, Shortest) && !tl.brokenByEdit(p.From) {
+			joined[last].To = p.To
+		} else {
+			joined = append(joined, p)
+		}
+	}
+	for _, p := range joined {
+		if in := (Incident{Period: p, Ongoing: !p.To.Before(tl.To)}); in.Ongoing {
+			out = append(out, in)
+		} else {
+			out = append(out, tl.split(in, tl.filledUp(p))...)
+		}
 	}
 	return out
+}
+
+// brokenByEdit reports that a static pod which worked was stopped at a time, for another version that kept exiting.
+func (tl *Timeline) brokenByEdit(at time.Time) bool {
+	return slices.ContainsFunc(tl.ComponentLanes(""), func(l *Lane) bool {
+		i := slices.IndexFunc(l.Processes, func(x Process) bool { return !x.Brief() && Around(at, Instant, change.OnsetError).Has(x.Asked) })
+		return i >= 0 && i+1 < len(l.Processes) && l.Processes[i+1].Pod != l.Processes[i].Pod && l.loops(i+1)
+	})
 }
 
 // restarted reports that a component's trouble may be no more than the restart of something on its node.

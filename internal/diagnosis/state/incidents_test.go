@@ -34,3 +34,32 @@ func TestTheRunBeforeACrashLoopWorked(t *testing.T) {
 		t.Errorf("in the loop: %t and %t", l.loops(0), l.loops(1))
 	}
 }
+
+// failingAt is a timeline of 1,000 seconds whose API and writes fail in some periods.
+func failingAt(broken ...Period) *Timeline {
+	tl := &Timeline{Period: seconds(0, 1000)}
+	for _, name := range []string{report.FunctionAPI, report.FunctionWrites} {
+		tl.function(name).paint(Span{Period: tl.Period, State: report.SpanWorking})
+		for _, p := range broken {
+			tl.function(name).paint(Span{Period: p, State: report.SpanDown})
+		}
+	}
+	return tl
+}
+
+func TestAnOldErrorDoesNotDateANewOutage(t *testing.T) {
+	r := &report.Report{Verdict: report.Verdict{Incident: report.IncidentOngoing}, Findings: []report.Finding{{Severity: report.High, ObservedAt: new(time.Unix(310, 0))}}}
+	if all := slices.Collect(failingAt(seconds(300, 400), seconds(900, 1000)).Incidents(r)); len(all) != 2 || all[1].From.Unix() != 900 {
+		t.Errorf("got %+v", all)
+	}
+}
+
+func TestAnAlarmAfterARestartIsAnotherIncident(t *testing.T) {
+	for restarted, want := range map[Period]int{seconds(300, 375): 2, seconds(300, 400): 1} {
+		tl := failingAt(restarted, seconds(400, 600))
+		tl.alarms = []Alarm{{Period: seconds(400, 600), Kind: "NOSPACE"}}
+		if all := tl.findIncidents(time.Time{}); len(all) != want {
+			t.Errorf("got %+v, want %d", all, want)
+		}
+	}
+}

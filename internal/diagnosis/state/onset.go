@@ -28,16 +28,32 @@ func (tl *Timeline) onset(r *report.Report) time.Time {
 			}
 		}
 	}
-	first := FirstReported(r.Findings)
+	first, well := FirstReported(r.Findings), tl.lastWell()
 	switch {
+	case lasting != nil && root != nil && root.ObservedAt != nil && root.ObservedAt.After(well) && r.Onset().Before(well): // an effect also had an earlier cause
+		return Earliest(root.ObservedAt.UTC(), tl.To)
 	case root != nil && root.ObservedAt != nil && root.Kind != report.Risk && r.Onset().After(rebooted):
 		return Earliest(r.Onset().UTC(), tl.To)
-	case first != nil && (lasting == nil || first.ObservedAt.After(Latest(tl.From, rebooted))):
+	case first != nil && (lasting == nil || first.ObservedAt.After(Latest(tl.From, rebooted, well))):
 		return Earliest(append(lasting, first.ObservedAt.UTC(), tl.To)...)
 	case lasting != nil:
 		return Earliest(lasting...)
 	}
 	return cmp.Or(tl.blamedChange(root, tl.From), ended.To, tl.To.Add(-Instant))
+}
+
+// lastWell is when the last failure ended after which the API worked, and nothing was broken for a Pause. It is zero if none did.
+func (tl *Timeline) lastWell() (at time.Time) {
+	var broken []Period
+	for _, l := range tl.Watched() {
+		broken = append(broken, l.Stretches(Period{tl.started(l), tl.To})...)
+	}
+	for _, p := range Joined(broken, Pause) {
+		if calm := p.To.Add(Pause); calm.Before(tl.To) && Working(tl.function(report.FunctionAPI).At(calm).State) {
+			at = p.To
+		}
+	}
+	return at
 }
 
 // restoredIn reports that etcd was started on a snapshot in a period, and not long ago.

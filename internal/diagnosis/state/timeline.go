@@ -81,6 +81,7 @@ func New(e *analyze.Engine, r *report.Report, needs []report.Need, now *Present)
 		n.Failures, n.Sandboxes = n.datedFailures(), n.readSandboxes()
 		n.unjoined = n.health.NotJoined && !slices.ContainsFunc(n.Failures, func(f observe.Failure) bool { return f.Vital })
 		tl.Hosts, tl.Period, tl.Changes = append(tl.Hosts, n), tl.With(n.Period), append(tl.Changes, n.attributeChanges(e)...)
+		tl.Changes = append(tl.Changes, n.unloggedRestore(e, r.Timeline)...)
 	}
 	tl.Changes = append(tl.Changes, slices.DeleteFunc(slices.Clone(r.Timeline), func(x report.Event) bool { return x.Change == nil })...)
 	slices.SortStableFunc(tl.Changes, func(a, b report.Event) int { return a.Time.Compare(b.Time) })

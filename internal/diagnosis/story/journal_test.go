@@ -33,7 +33,12 @@ func (j *journal) createScheduler(second float64, id string) {
 
 func (j *journal) report(t *testing.T) *report.Report {
 	t.Helper()
-	set, err := bundle.Open(t.Context(), []string{analyzetest.Write(t, map[string][]byte{"journal.log": []byte(j.String())})}, bundle.Options{SpoolDir: t.TempDir()})
+	return reportOn(t, analyzetest.Write(t, map[string][]byte{"journal.log": []byte(j.String())}))
+}
+
+func reportOn(t *testing.T, dir string) *report.Report {
+	t.Helper()
+	set, err := bundle.Open(t.Context(), []string{dir}, bundle.Options{SpoolDir: t.TempDir()})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -95,13 +95,13 @@ func (c *cluster) changesBefore(in state.Incident, why *explanation) (out []repo
 
 // restore returns the steps of the first restore in an incident: the snapshot, the stop of etcd, and its start on the restored data.
 func (c *cluster) restore(in state.Incident) (out []report.Moment) {
-	i := slices.IndexFunc(c.report.Timeline, func(e report.Event) bool {
-		return e.Change != nil && e.Change.Type == change.Restore && state.Around(in.From, state.Lag, state.Lag).Has(e.Time)
+	i := slices.IndexFunc(c.Changes, func(e report.Event) bool {
+		return e.Change.Type == change.Restore && state.Around(in.From, state.Lag, state.Lag).Has(e.Time)
 	})
 	if i < 0 {
 		return nil
 	}
-	restored := c.report.Timeline[i]
+	restored := c.Changes[i]
 	for _, n := range c.Hosts {
 		if at, ok := n.Logs.LastEvent(signature.Etcd, event.SnapshotSent); ok && state.Around(restored.Time, lookBack, 0).Has(n.At(at.Time)) {
 			out = []report.Moment{*moment(n.At(at.Time), report.PartChange, n.Name, msg.Text("A snapshot of etcd was saved."), at.See(), c.engine)}

@@ -164,3 +164,7 @@
 "%s could not reach %s through %s, which may be a load balancer: %s.": "%[1]s이(가) %[3]s(로드 밸런서일 수 있음)을(를) 통해 %[2]s에 연결하지 못했습니다: %[4]s."
 "The failure of %s lasted until %d certificates were replaced, such as %s.": "%[1]s의 장애는 %[3]s 등 인증서 %[2]d개가 교체될 때까지 계속되었습니다."
 "That ended when %d certificates were replaced, such as %s.": "%[2]s 등 인증서 %[1]d개가 교체되자 장애가 끝났습니다."
+"%s on %s was changed, and the kubelet took %s to restart %s.": "%[2]s의 %[1]s이(가) 변경되었고, kubelet이 %[4]s을(를) 재시작하는 데 %[3]s 걸렸습니다."
+"The failure of %s began with a change of %s, which was changed again %s before the collection. It is too early to tell whether that has fixed it.": "%s의 장애는 %s 변경과 함께 시작되었고, 이 파일은 수집 %s 전에 다시 변경되었습니다. 그것으로 해결되었는지는 아직 알 수 없습니다."
+"%s has no leader yet after an outage of the API that ended at %s.": "%[2]s에 끝난 API 장애 이후 %[1]s의 리더가 아직 없습니다."
+"Wait two minutes without changing anything, then collect and analyze again.": "아무것도 변경하지 말고 2분 기다린 뒤 다시 수집하고 분석하십시오."
