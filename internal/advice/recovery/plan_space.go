@@ -41,6 +41,12 @@ func (c *cluster) clearAlarm(root *report.Finding) (*plan, *budget) {
 	if unseen := slices.DeleteFunc(slices.Clone(b.tight), func(n *node) bool { return n.files != nil }); len(unseen) > 0 {
 		return withoutNodes(unseen, msg.Text("The plan must raise etcd's quota there.")), nil
 	}
+	last := b.leaderLast()[len(members)-1]
+	end := disarm{last, b.quotaAfter(last), b.mustShrink(last)}
+	if b.onlyAlarmLeft() {
+		p.title, p.actions = msg.Text("Disarm the NOSPACE alarm, because etcd has room again"), []action{end}
+		return p, b
+	}
 	if text := b.shortage(); text != "" {
 		root.Fix = slices.Concat([]report.Step{look.Do(text)}, root.Fix)
 		root.Fix[0].Text, c.report.Verdict.Do = c.engine.Render(text), root.Fix
@@ -57,14 +63,18 @@ func (c *cluster) clearAlarm(root *report.Finding) (*plan, *budget) {
 		if slices.Contains(b.tight, n) {
 			raise.Path = n.etcdFile()
 			p.title = msg.Sprintf("Raise etcd's quota to %s, free space and disarm the alarm", bundle.FormatBytes(b.raised))
+			if !slices.ContainsFunc(members, b.mustShrink) {
+				p.title = msg.Sprintf("Raise etcd's quota to %s and disarm the alarm", bundle.FormatBytes(b.raised))
+			}
 			p.actions = append(p.actions, editFile{n, component.Etcd, []report.Change{raise}})
 		}
 	}
 	for _, n := range members {
-		p.actions = append(p.actions, defragment{n, b.quotaAfter(n)})
+		if b.mustShrink(n) {
+			p.actions = append(p.actions, defragment{n, b.quotaAfter(n)})
+		}
 	}
-	last := members[len(members)-1]
-	p.actions = append(p.actions, disarm{last, b.quotaAfter(last)})
+	p.actions = append(p.actions, end)
 	return p, b
 }
 
@@ -95,16 +105,21 @@ func freeSpace(c *cluster, root *report.Finding) *plan {
 	if admin != nil {
 		p.actions = append(p.actions, await{admin, component.APIServer})
 	}
-	if full.LowQuotaOn == "" {
+	switch w := remedy.WorkloadOf(full); { // stopping it takes a write, so this cannot come earlier
+	case w != nil && w.Replicas == 0, full.LowQuotaOn != "":
+	case w != nil && admin != nil:
+		p.title = msg.Sprintf("%s. Also stop the %s %s", p.title, w.Kind, w.Namespace+"/"+w.Name)
+		p.actions = append(p.actions, stopWorkload{admin, w})
+	default:
 		p.actions = append(p.actions, byHand{last, b.quotaAfter(last), remedy.StopWriter(full.Filler)})
 	}
 	c.correctCompaction(p, full, byHand{member: last, quota: b.quotaAfter(last)})
-	if admin == nil {
-		return p
-	}
 	p.actions = append(p.actions, b.storeQuota()...)
-	if objects := remedy.Deletable(full.Filler); objects != "" {
+	if objects := remedy.Deletable(full.Filler); objects != "" && admin != nil && !b.onlyAlarmLeft() { // that needs the snapshot
 		p.actions = append(p.actions, offerDeletion{admin, objects})
+	}
+	if remedy.NamesWriter(full.Filler) {
+		p.actions = append(p.actions, awaitCalm{last, b.quotaAfter(last), full.Filler.Writer})
 	}
 	return p
 }

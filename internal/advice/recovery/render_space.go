@@ -4,6 +4,9 @@ import (
 	"fmt"
 	"strings"
 
+	"coldplane/analyze/etcddb"
+	"coldplane/bundle"
+	"coldplane/internal/advice/remedy"
 	"coldplane/internal/advice/shell"
 	"coldplane/internal/model/space"
 	"coldplane/internal/text/msg"
@@ -22,8 +25,20 @@ type (
 		quota  int64
 	}
 	disarm struct {
+		member       *node
+		quota        int64
+		defragmented bool // by an earlier step
+	}
+	// stopWorkload stops the client that fills etcd.
+	stopWorkload struct {
+		via *node
+		*space.Workload
+	}
+	// awaitCalm fails while the database goes on filling.
+	awaitCalm struct {
 		member *node
 		quota  int64
+		writer string
 	}
 	// byHand is a step without commands, after which etcd must still have room.
 	byHand struct {
@@ -44,6 +59,8 @@ type spaceAction interface{ runsOn() *node }
 func (a needDisk) runsOn() *node      { return a.member }
 func (a defragment) runsOn() *node    { return a.member }
 func (a disarm) runsOn() *node        { return a.member }
+func (a stopWorkload) runsOn() *node  { return a.via }
+func (a awaitCalm) runsOn() *node     { return a.member }
 func (a byHand) runsOn() *node        { return a.member }
 func (a offerDeletion) runsOn() *node { return a.via }
 
@@ -64,14 +81,45 @@ func (s *script) renderSpace(a action) bool {
 	case defragment:
 		return s.defragment(a)
 	case disarm: // disarm clears a CORRUPT alarm too, and with it the only sign that members differ
+		define := defineField
+		if a.defragmented {
+			define = ""
+		}
 		return s.ask(a.member, msg.Text("Disarm the NOSPACE alarm. If there is a CORRUPT alarm, the command fails and you must stop here."), etcdHealthy,
-			hasHeadroom(a.quota), "alarms=$(etcdctl alarm list)", `[[ $alarms != *CORRUPT* ]]`, "etcdctl alarm disarm")
+			define, hasHeadroom(a.quota), "alarms=$(etcdctl alarm list)", `[[ $alarms != *CORRUPT* ]]`, "etcdctl alarm disarm")
+	case stopWorkload:
+		return s.stopWorkload(a)
+	case awaitCalm:
+		return s.awaitCalm(a)
 	case byHand:
 		return s.ask(a.member, a.text, headroom(a.quota))
 	case offerDeletion:
 		return s.offerDeletion(a)
 	}
 	return false
+}
+
+const defineField = `field() { etcdctl endpoint status -w fields | sed -n "s/^\"$1\" : //p"; }`
+
+// stopWorkload deletes the pods itself. kube-controller-manager may stay down for minutes, in which they would fill etcd again.
+func (s *script) stopWorkload(a stopWorkload) bool {
+	to, pods := remedy.SwitchOf(a.Workload), ""
+	if a.Selector != "" {
+		pods = s.Kubectl() + " -n " + a.Namespace + " delete pod --wait=false -l " + shell.Quote(a.Selector)
+	}
+	return s.add(a.via, remedy.StopWorkload(a.Workload), holds([]string{`test "$(` + s.Kubectl() + " " + to.Get + `)" = ` + to.Stopped}, "stopped", soon), s.Kubectl()+" "+to.Stop, pods)
+}
+
+// awaitCalm measures the pages in use, because free ones hide growth. A compaction hides it too, so a
+// database that shrinks is measured again. One that is full again does not grow.
+func (s *script) awaitCalm(a awaitCalm) bool {
+	limit := max(a.quota/1000, mib/4)
+	if a.quota <= 0 {
+		limit = etcddb.DefaultQuota / 1000
+	}
+	return s.ask(a.member, msg.Sprintf("Check that etcd changes by less than %s in 20 seconds. If this fails, %s or another client is still filling it.", bundle.FormatBytes(limit), a.writer),
+		holds([]string{"was=$(used)", "sleep 20", "now=$(used)", fmt.Sprintf(`test "$((now > was ? now - was : was - now))" -lt %d`, limit), lacks("etcdctl alarm list", "NOSPACE")}, "steady", kubeletWait),
+		`used() { etcdctl endpoint status -w json | sed -n 's/.*"dbSizeInUse":\([0-9]*\).*/\1/p' | grep .; }`)
 }
 
 // defragment compacts through every member. --physical waits only for the member that is asked,
@@ -83,7 +131,7 @@ func (s *script) defragment(a defragment) bool {
 	}
 	return s.ask(a.member, msg.Sprintf("Compact the history and defragment the member on %s. Current objects stay. It does not respond until this is done. "+
 		"If the check fails, etcd is still nearly full: collect and analyze again.", a.member.name), headroom(a.quota),
-		`field() { etcdctl endpoint status -w fields | sed -n "s/^\"$1\" : //p"; }`, s.backedUp(a.member), measure,
+		defineField, s.backedUp(a.member), measure,
 		`{ out=$(etcdctl --command-timeout=10m compact --physical "$(field Revision)" 2>&1) || [[ $out == *'has been compacted'* ]] || fail "$out"; }`,
 		"etcdctl --command-timeout=10m defrag")
 }

@@ -44,7 +44,7 @@ func (c *cluster) budget(members []*node, full defect.NoSpace) (b *budget, ok bo
 		}
 		largest = max(largest, b.quotas[n])
 	}
-	if b.usage == nil {
+	if b.usage == nil || full.LowQuotaOn == "" && !slices.ContainsFunc(members, b.lacksRoom) {
 		return b, true
 	}
 	below := func(quota int64) []*node {
@@ -66,6 +66,24 @@ func (c *cluster) budget(members []*node, full defect.NoSpace) (b *budget, ok bo
 	}
 	// An edit could lower a quota that is not known.
 	return b, ok && !slices.ContainsFunc(b.tight, func(n *node) bool { return n.files != nil && b.quotas[n] == 0 })
+}
+
+// lacksRoom is false for a member that somebody has made room on already.
+func (b *budget) lacksRoom(n *node) bool {
+	return n.store == nil || !space.Roomy(n.store.Pages.DBSize, b.quotas[n])
+}
+
+// mustShrink reports that a member is still to be compacted and defragmented. That is always worth it if it halves the file.
+func (b *budget) mustShrink(n *node) bool {
+	if n.store == nil || 2*n.store.Defragmented() < n.store.Pages.DBSize {
+		return true
+	}
+	return b.lacksRoom(n) && !(space.Shrunk(n.store) && space.Roomy(n.store.Pages.DBSize, b.quotaAfter(n)))
+}
+
+// onlyAlarmLeft reports that no member needs a change.
+func (b *budget) onlyAlarmLeft() bool {
+	return len(b.tight) == 0 && !slices.ContainsFunc(b.members, b.mustShrink)
 }
 
 // noQuota stands for a quota that is turned off.

@@ -1,6 +1,7 @@
 package recovery_test
 
 import (
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -16,6 +17,11 @@ import (
 
 // fullOfJobs is a node whose quota of 4 MiB is full of pages that are half empty.
 func fullOfJobs(t *testing.T) (root string) {
+	return alarmedWith(t, "put /registry/jobs/ci/j count=950 size=2100 gvk=batch/v1/Job")
+}
+
+// alarmedWith is a node with a quota of 4 MiB, a NOSPACE alarm and some records.
+func alarmedWith(t *testing.T, records string) (root string) {
 	from := unpacked(t, testdata+"corpus/nospace/cp1.tar.zst")
 	root = filepath.Join(t.TempDir(), "cp1")
 	for _, dir := range []string{"etc", "host"} {
@@ -27,8 +33,8 @@ func fullOfJobs(t *testing.T) (root string) {
 	if err := os.MkdirAll(root+"/var/lib/etcd/member/snap", 0o700); err != nil {
 		t.Fatal(err)
 	}
-	const spec = "member 1f name=cp1 peer=https://10.77.0.11:2380 client=https://10.77.0.11:2379\nalarm NOSPACE 1f\nput /registry/jobs/ci/j count=950 size=2100 gvk=batch/v1/Job"
-	if err := storetest.Write(root+"/var/lib/etcd/member/snap/db", spec); err != nil {
+	const spec = "member 1f name=cp1 peer=https://10.77.0.11:2380 client=https://10.77.0.11:2379\nalarm NOSPACE 1f\n"
+	if err := storetest.Write(root+"/var/lib/etcd/member/snap/db", spec+records); err != nil {
 		t.Fatal(err)
 	}
 	return root
@@ -81,6 +87,41 @@ etcdctl() { case $* in *status*) echo "\"DBSize\" : $size";; *compact*) echo "$e
 		bash.Dir, bash.Env = work, []string{"PATH=" + pathWith(t, nil)}
 		if out, _ := bash.CombinedOutput(); strings.Contains(string(out), c.prints) != c.want {
 			t.Errorf("%+v: %s", c, out)
+		}
+	}
+}
+
+// ofRunner are ConfigMaps of 100 kB, and the Deployment that wrote them.
+func ofRunner(objects, replicas int) string {
+	return fmt.Sprintf(`object
+{apiVersion: apps/v1, kind: Deployment, metadata: {namespace: ci, name: runner}, spec: {replicas: %d, template: {metadata: {labels: {app: runner}}}}}
+end
+object count=%d
+{apiVersion: v1, kind: ConfigMap, metadata: {namespace: ci, name: "c#####", managedFields: [{manager: runner}]}, data: {a: %s}}
+end
+compact 3`, replicas, objects, strings.Repeat("a", 100_000))
+}
+
+func TestSpacePlanLeavesOutWhatIsDone(t *testing.T) {
+	for _, c := range []struct{ records, want, not string }{
+		{ofRunner(18, 0), `field\(\).*alarm disarm`, `defrag|quota-backend-bytes|snapshot save|delete|scale`},
+		{ofRunner(38, 2), `quota-backend-bytes.*alarm disarm.*--replicas=2.*scale deployment runner --replicas=0 &&.*delete pod .*app=runner`, `defrag`},
+	} {
+		expectAdvice(t, analyzed(t, whenFull, alarmedWith(t, c.records)), "free-space", c.want, c.not)
+	}
+}
+
+func TestSpacePlanFailsWhileEtcdFills(t *testing.T) {
+	steps := analyzed(t, whenFull, alarmedWith(t, ofRunner(18, 1))).Verdict.Do
+	step := steps[len(steps)-2]
+	const programs = `checked=passed; within() { check; }; sleep() { size=$later; }; size=2000000
+etcdctl() { case $* in *status*) echo "[{\"dbSize\":9,\"dbSizeInUse\":$size}]";; *) echo "$alarm";; esac; }
+`
+	for setup, want := range map[string]bool{"later=2008192": true, "later=3000000": false, "later=1000000": false, "size= later=": false, "later=2000000 alarm=NOSPACE": false} {
+		bash := exec.Command(testenv.Tool(t, "bash"), "-c", programs+setup+"\n"+step.Command+"\n"+step.Check)
+		bash.Env = []string{"PATH=" + pathWith(t, nil)}
+		if out, _ := bash.CombinedOutput(); strings.Contains(string(out), "steady") != want {
+			t.Errorf("%s: %s", setup, out)
 		}
 	}
 }

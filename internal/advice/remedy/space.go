@@ -2,6 +2,7 @@ package remedy
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -31,6 +32,12 @@ func ofNoSpace(p shell.Platform, d defect.NoSpace) steps {
 		return steps{look.Do(defragment), look.Etcdctl("Check the size again before you change the quota. Most of the file is free pages.", look.EndpointStatus)}
 	}
 	source, disk := do(StopWriter(d.Filler)), msg.Text("Each needs free disk space for a copy of its database.")
+	if w := WorkloadOf(d); w != nil && w.Replicas > 0 {
+		source = do(StopWorkload(w))
+	}
+	if d.Filling {
+		return append(source, look.Etcdctl(msg.Text("Check that the database has stopped growing."), look.EndpointStatus))
+	}
 	if u := d.Usage; u != nil {
 		disk = msg.Sprintf("Each needs %s of free disk space for that.", bundle.FormatBytes(u.Defragmented))
 		if text := CorrectCompaction(u.Compaction); text != "" {
@@ -40,6 +47,9 @@ func ofNoSpace(p shell.Platform, d defect.NoSpace) steps {
 	repair := slices.Concat(steps{saveSnapshot}, raiseQuota(p, d), steps{
 		look.Do(msg.Sentences(defragment, disk, msg.Text(`The error "required revision has been compacted" is harmless.`))),
 		look.Etcdctl(msg.Sprintf("Check that every member's database is below %d%% of its quota. If one is not, raise --quota-backend-bytes on every member, to at most 8 GiB.", space.Accepted), look.EndpointStatus)})
+	if d.Usage != nil && !d.Early && space.Roomy(d.Usage.Size, d.Quota) && 2*d.Usage.Defragmented >= d.Usage.Size {
+		repair = repair[len(repair)-1:] // only the other members are left to check
+	}
 	var cleanUp steps
 	if objects := Deletable(d.Filler); objects != "" {
 		cleanUp = steps{look.Anywhere(msg.Text("Optional: list the objects, and delete those that nobody needs. Their space is free after the next compaction."), "kubectl get "+objects)}
@@ -84,6 +94,46 @@ func StopWriter(f *report.Filler) msg.Text {
 		return msg.Sprintf("Find the workload or setting for which %s wrote %s, and correct it. Keep that component running.", f.Writer, space.What(f))
 	}
 	return msg.Sprintf("Stop or correct the client %s, or etcd will fill up again. It wrote %s.", f.Writer, space.What(f))
+}
+
+// NamesWriter reports that one known client wrote much of the data. f may be nil.
+func NamesWriter(f *report.Filler) bool {
+	return f != nil && f.Percent >= substantial && f.Writer != ""
+}
+
+// WorkloadOf returns the workload of that client, or nil.
+func WorkloadOf(d defect.NoSpace) *space.Workload {
+	if d.Usage != nil && NamesWriter(d.Filler) {
+		if w := d.Usage.Workload; w != nil && shell.Object(w.Namespace) == w.Namespace && shell.Object(w.Name) == w.Name {
+			return w
+		}
+	}
+	return nil
+}
+
+// A Switch has kubectl's arguments that stop a workload, start it again, and print Stopped while it is stopped.
+type Switch struct{ Stop, Start, Get, Stopped string }
+
+// SwitchOf returns that of a workload.
+func SwitchOf(w *space.Workload) Switch {
+	with := func(verb, options string) string {
+		return fmt.Sprintf("-n %s %s %s %s %s", w.Namespace, verb, strings.ToLower(w.Kind), w.Name, options)
+	}
+	switch w.Kind {
+	case "CronJob":
+		return Switch{with("patch", `-p '{"spec":{"suspend":true}}'`), with("patch", `-p '{"spec":{"suspend":false}}'`), with("get", "-o jsonpath={.spec.suspend}"), "true"}
+	case "DaemonSet":
+		const patch = `-p '{"spec":{"template":{"spec":{"nodeSelector":{"` + space.StopLabel + `":%s}}}}}'`
+		return Switch{with("patch", fmt.Sprintf(patch, `"true"`)), with("patch", fmt.Sprintf(patch, "null")),
+			with("get", "-o jsonpath={.spec.template.spec.nodeSelector."+space.StopLabel+"}"), "true"}
+	}
+	return Switch{with("scale", "--replicas=0"), with("scale", fmt.Sprint("--replicas=", w.Replicas)), with("get", "-o jsonpath={.spec.replicas}"), "0"}
+}
+
+// StopWorkload says how to stop the workload that fills etcd, and how to undo that.
+func StopWorkload(w *space.Workload) msg.Text {
+	s := SwitchOf(w)
+	return msg.Sentences(msg.Sprintf("Stop the writer with %s. Pause any GitOps tool or operator that would start it again.", "kubectl "+s.Stop), msg.Sprintf("To undo this, run: %s", "kubectl "+s.Start))
 }
 
 // CorrectCompaction says how to have etcd compacted again, "" if nothing is known to be wrong with that.

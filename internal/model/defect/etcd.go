@@ -59,6 +59,7 @@ type (
 		Filler     *report.Filler // nil if the input does not show it
 		Quota      int64          // 0 if it is not known
 		Early      bool           // no alarm is set yet
+		Filling    bool           // it has room, and a client is using that up
 		Fragmented bool           // most of it is free pages
 		LowQuotaOn string         // the node whose quota is below that of the others
 	}

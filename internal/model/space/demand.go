@@ -54,3 +54,11 @@ func (d Demand) Fits(quota int64) bool {
 	wanted, ok := d.Quota(quota)
 	return ok && wanted == quota
 }
+
+// Roomy reports that a database is as far below a quota as a repair would leave it.
+func Roomy(size, quota int64) bool { return quota > 0 && size <= quota/100*planned }
+
+// Shrunk reports that a database has been compacted and defragmented, so that doing it again would free little.
+func Shrunk(s *etcdstore.Store) bool {
+	return s.PagesCounted() && s.Compacted() > 0 && 10*s.Defragmented() >= 9*s.Pages.DBSize
+}

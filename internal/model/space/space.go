@@ -9,14 +9,16 @@ import (
 	"coldplane/analyze"
 	"coldplane/analyze/etcddb"
 	"coldplane/analyze/etcdstore"
+	"coldplane/analyze/objects"
 	"coldplane/report"
 )
 
 // A Usage is what one database holds.
 type Usage struct {
-	Size   int64
-	Alarm  bool           // NOSPACE is set
-	Filler *report.Filler // nil for a database without records
+	Size     int64
+	Alarm    bool           // NOSPACE is set
+	Filler   *report.Filler // nil for a database without records
+	Workload *Workload      // of the filler's writer; nil if the database does not show it
 	Demand
 	Compaction Compaction
 }
@@ -29,8 +31,8 @@ var Survey = &analyze.Fact[func(*etcddb.DB) *Usage]{
 		var known sync.Map
 		return func(db *etcddb.DB) *Usage {
 			get, _ := known.LoadOrStore(db, sync.OnceValue(func() *Usage {
-				s := db.Store
-				return &Usage{Size: s.Pages.DBSize, Alarm: alarmed(s), Filler: FillerOf(c, db), Demand: demandOf(s), Compaction: CompactionOf(c, db)}
+				s, filler := db.Store, FillerOf(c, db)
+				return &Usage{Size: s.Pages.DBSize, Alarm: alarmed(s), Filler: filler, Workload: workloadOf(objects.New(db), filler), Demand: demandOf(s), Compaction: CompactionOf(c, db)}
 			}))
 			return get.(func() *Usage)()
 		}, nil

@@ -104,3 +104,30 @@ func TestQuota(t *testing.T) {
 		}
 	}
 }
+
+func TestWorkloadOfTheWriter(t *testing.T) {
+	workload := func(kind, namespace, name, pod string) string {
+		return fmt.Sprintf("object\n{apiVersion: apps/v1, kind: %s, metadata: {namespace: %s, name: %s}, spec: {template: {spec: {%s}}}}\nend\n", kind, namespace, name, pod)
+	}
+	const webhook = "object\n{apiVersion: admissionregistration.k8s.io/v1, kind: ValidatingWebhookConfiguration, metadata: {name: w}, webhooks: [{clientConfig: {service: {namespace: ops, name: w}}}]}\nend\n"
+	named := workload("Deployment", "ops", "runner", "")
+	for name, c := range map[string]struct{ writer, spec, want string }{
+		"by name":               {"runner", named, "ops/runner"},
+		"by account":            {"runner", workload("StatefulSet", "ops", "x", "serviceAccountName: runner"), "ops/x"},
+		"by image":              {"runner", workload("DaemonSet", "ci", "x", `containers: [{image: "r.test/runner:1"}]`), "ci/x"},
+		"a container elsewhere": {"manager", workload("Deployment", "ops", "x", "containers: [{name: manager}]"), ""},
+		"two alike":             {"runner", named + workload("Deployment", "dev", "runner", ""), ""},
+		"the nearer of two":     {"runner", named + workload("Deployment", "ci", "runner", ""), "ci/runner"},
+		"part of the cluster":   {"runner", workload("DaemonSet", "kube-system", "runner", ""), ""},
+		"behind a webhook":      {"runner", named + webhook, ""},
+		"the owner":             {"kube-controller-manager", "object\n{apiVersion: batch/v1, kind: CronJob, metadata: {namespace: ci, name: nightly}}\nend\n", "ci/nightly"},
+	} {
+		got := ""
+		if w := usageOf(t, c.spec+times(30, func(i int) string { return job("ci", i, 1, by(c.writer, 0)) })).Workload; w != nil {
+			got = w.Namespace + "/" + w.Name
+		}
+		if got != c.want {
+			t.Errorf("%s: got %q, want %q", name, got, c.want)
+		}
+	}
+}
