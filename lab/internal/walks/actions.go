@@ -63,7 +63,7 @@ var moves = []move{
 	{"copy-manifest", func(m *model) bool { return !m.copyLeft && !m.etcdParked }, func(m *model) action {
 		m.copyLeft = true
 		name := pick(m.random, "etcd.yaml.bak", "etcd.yaml.orig", "etcd-backup.yaml", ".etcd.yaml.bak")
-		return action{Node: m.scope, Run: "cp $manifests/etcd.yaml $manifests/" + name, Passive: true}
+		return action{Node: m.scope, Run: "cp $manifests/etcd.yaml $manifests/" + name + "; sleep 2"} // the kubelet may switch to the copy
 	}},
 	{"manifests-out", func(m *model) bool { return !m.parked }, func(m *model) action {
 		m.parked, m.etcdParked = true, true

@@ -27,8 +27,10 @@ func (p probes) patience() time.Duration {
 	switch {
 	case !p.any(func(n nodeProbe) bool { return n.failure() != "" }):
 		return probePause
-	case p.rising():
+	case p.any(func(n nodeProbe) bool { return n.API && !n.Alarm && !n.Leases }):
 		return takeoverTime
+	case p.rising():
+		return 2 * restartTime
 	}
 	return restartTime
 }
