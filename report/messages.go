@@ -42,15 +42,13 @@ func (r *Report) MapTexts(f func(string) string) *Report {
 	each(&v.SuspectFindings, func(s *SuspectFinding) { step(&s.Check) })
 	each(&v.Collect, func(c *Collect) { texts(&c.What) })
 
+	plan := func(x *Recovery) { texts(&x.Title, &x.Loses); each(&x.Steps, step) }
 	if r.Recovery != nil {
 		out.Recovery = new(*r.Recovery)
-		texts(&out.Recovery.Title, &out.Recovery.Loses)
-		each(&out.Recovery.Steps, step)
+		plan(out.Recovery)
 	}
-	each(&out.LaterRecoveries, func(x *Recovery) {
-		texts(&x.Title, &x.Loses)
-		each(&x.Steps, step)
-	})
+	each(&out.LaterRecoveries, plan)
+	each(&out.Choices, plan)
 	if r.Plan != nil {
 		out.Plan = new(*r.Plan)
 		texts(&out.Plan.Summary)

@@ -7,6 +7,27 @@ type Recovery struct {
 	Title   string `json:"title"`
 	Loses   string `json:"loses,omitempty"` // the data that it gives up; "" when it keeps everything
 	Steps   []Step `json:"steps"`
+	// Keeps is the data with which the cluster goes on, if the plan is one of a report's Choices.
+	Keeps *DataDir `json:"keeps,omitempty"`
+}
+
+// A DataDir is a data directory of etcd on the host of a node.
+type DataDir struct {
+	Node string `json:"node"`
+	Path string `json:"path"`
+}
+
+// A Confirmation is what only the operator can vouch for before a step.
+type Confirmation struct {
+	Gone []string `json:"gone,omitempty"` // machines that never come back with their etcd data
+}
+
+// Alternatives are the Choices other than Recovery.
+func (r *Report) Alternatives() []Recovery {
+	if r.Recovery != nil && len(r.Choices) > 0 {
+		return r.Choices[1:]
+	}
+	return r.Choices
 }
 
 // Recoveries returns all plans, in the order in which to follow them.

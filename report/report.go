@@ -36,10 +36,13 @@ type Report struct {
 	Recovery   *Recovery      `json:"recovery,omitempty"` // the plan for the root cause
 	// LaterRecoveries are the plans for further causes, in the order in which to follow them after Recovery.
 	LaterRecoveries []Recovery `json:"laterRecoveries,omitempty"`
-	Plan            *Plan      `json:"plan,omitempty"`       // of a pre-upgrade audit
-	Baseline        *Baseline  `json:"baseline,omitempty"`   // what changed since an earlier report
-	Suppressed      []Finding  `json:"suppressed,omitempty"` // findings a waiver covers
-	Messages        []Message  `json:"messages,omitempty"`   // for translation; absent from reports saved by earlier versions
+	// Choices are plans that keep different data, of which the operator follows one. Recovery is the first
+	// of them if the evidence favors that one, and else nil.
+	Choices    []Recovery `json:"choices,omitempty"`
+	Plan       *Plan      `json:"plan,omitempty"`       // of a pre-upgrade audit
+	Baseline   *Baseline  `json:"baseline,omitempty"`   // what changed since an earlier report
+	Suppressed []Finding  `json:"suppressed,omitempty"` // findings a waiver covers
+	Messages   []Message  `json:"messages,omitempty"`   // for translation; absent from reports saved by earlier versions
 
 	// Arguments are the inputs as the command line named them, for the commands that the report suggests.
 	Arguments []string `json:"arguments,omitempty"`
@@ -286,6 +289,8 @@ type Step struct {
 	Expect      string `json:"expect,omitempty"`      // text that Check prints when the step has worked
 	WaitSeconds int    `json:"waitSeconds,omitempty"` // how long that may take
 	CheckWaits  bool   `json:"checkWaits,omitempty"`  // Check tries again by itself for that long
+
+	Confirm *Confirmation `json:"confirm,omitempty"` // what Text asks the operator to make sure of
 
 	// Query is what Command asks, so that it can be written for another distribution.
 	Query Query `json:"-"`

@@ -55,6 +55,9 @@ func stepLists(r *report.Report) []*[]report.Step {
 	for _, x := range r.Recoveries() {
 		lists = append(lists, &x.Steps)
 	}
+	for i := range r.Choices {
+		lists = append(lists, &r.Choices[i].Steps)
+	}
 	if r.Plan != nil {
 		lists = append(lists, &r.Plan.First)
 	}

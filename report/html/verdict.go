@@ -87,13 +87,21 @@ func (p pen) suspects(r *report.Report) g.Node {
 
 func (p pen) advice(v *view) g.Node {
 	b := v.Brief
-	return g.If(len(b.Steps)+len(b.Avoid) > 0, p.part("do", p.say.T("What to do"),
+	var others g.Group
+	add := func(heading string, x report.Recovery) {
+		others = append(others, h.H3(g.Text(heading)), h.P(g.Text(x.Title+".")), p.loss(&x), p.outline(x.Steps))
+	}
+	for i, x := range v.Alternatives() {
+		add(p.say.OptionHeading(v.Report, i), x)
+	}
+	for _, x := range v.LaterRecoveries {
+		add(p.say.T("Then fix another fault"), x)
+	}
+	return g.If(len(b.Steps)+len(b.Avoid)+len(others) > 0, p.part("do", p.say.T("What to do"),
 		g.If(v.Recovery != nil, h.P(p.t("Run the steps as root, in one shell per node. Stop if a command or a check fails."))), p.loss(v.Recovery),
 		g.Map(b.Avoid, func(s string) g.Node { return h.P(h.Class("warn"), g.Text(s)) }),
 		p.outline(b.Steps),
-		g.Map(v.LaterRecoveries, func(x report.Recovery) g.Node {
-			return g.Group{h.H3(g.Text(p.say.T("Then fix another fault"))), h.P(g.Text(x.Title + ".")), p.loss(&x), p.outline(x.Steps)}
-		})))
+		others))
 }
 
 // part is a piece of the page with a heading.

@@ -77,7 +77,7 @@ func (p *printer) brief(b *brief.Brief) {
 	}
 	p.suspects()
 	p.sections(b.Sections)
-	if len(b.Steps)+len(b.Avoid) == 0 {
+	if len(b.Steps)+len(b.Avoid)+len(p.r.Choices) == 0 {
 		return
 	}
 	p.head(p.say.T("What to do"))
@@ -85,6 +85,13 @@ func (p *printer) brief(b *brief.Brief) {
 		p.line("%s\n", prose(text))
 	}
 	p.steps(b.Steps)
+	for i, x := range p.r.Alternatives() {
+		p.head(p.say.OptionHeading(p.r, i))
+		for _, text := range append([]string{x.Title + "."}, p.say.Cautions(&x)...) {
+			p.line("%s\n", prose(text))
+		}
+		p.steps(x.Steps)
+	}
 	for _, x := range p.r.LaterRecoveries {
 		p.head(p.say.T("Then fix another fault"))
 		p.line("%s\n", prose(x.Title+"."))

@@ -151,8 +151,20 @@ func (p *printer) advice(steps []report.Step, avoid []string, print func(steps [
 	print(steps, 2)
 }
 
-// laterPlans prints the plans for further causes, with their steps or only by title.
+// laterPlans prints the plans to choose from and those for further causes, with their steps or only by title.
 func (p *printer) laterPlans(steps bool) {
+	for i, x := range p.r.Alternatives() {
+		p.head(p.say.OptionHeading(p.r, i))
+		if !steps {
+			p.para(2, "  ", strings.TrimSpace(x.Title+". "+x.Loses)+" "+p.say.T("The steps are in -o checklist."))
+			continue
+		}
+		p.para(2, "  ", x.Title+".")
+		for _, caution := range p.say.Cautions(&x) {
+			p.para(2, "  ", caution)
+		}
+		p.steps(x.Steps, 2)
+	}
 	for _, x := range p.r.LaterRecoveries {
 		p.head(p.say.T("Then fix another fault"))
 		if steps {

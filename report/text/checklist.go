@@ -14,7 +14,7 @@ func Checklist(w io.Writer, r *report.Report, o report.Options) error {
 	switch {
 	case r.Plan != nil:
 		p.plan()
-	case len(r.Recoveries()) > 0:
+	case len(r.Recoveries())+len(r.Choices) > 0:
 		p.recoveries()
 	default:
 		p.para(0, "", p.say.T("There is no recovery plan for this input, so this is the usual report. For the steps of an upgrade, add --target."))

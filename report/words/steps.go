@@ -56,3 +56,11 @@ func (w *Words) Script(s report.Step) []string {
 	}
 	return lines
 }
+
+// OptionHeading is the heading of the plan at an index of a report's Alternatives.
+func (w *Words) OptionHeading(r *report.Report, i int) string {
+	if r.Recovery != nil {
+		return w.T("Or, instead of that plan")
+	}
+	return w.T("Option %d of %d", i+1, len(r.Choices))
+}

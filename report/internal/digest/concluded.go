@@ -50,6 +50,9 @@ func (d writer) verdict() *section {
 	} else {
 		s.add(prose(b.Next))
 	}
+	for i, x := range d.Alternatives() {
+		s.add(d.say.OptionHeading(d.Report, i)+":", prose(x.Title+"."), prose(x.Loses))
+	}
 	return s
 }
 
