@@ -206,7 +206,7 @@ func (r *run) etcd(ctx context.Context, s *sink) error {
 		}
 	}
 	for _, d := range own {
-		f := hostfacts.EtcdFacts{Origin: d.path, Snaps: snaps[d.path]}
+		f := hostfacts.EtcdFacts{Origin: d.path, Snaps: snaps[d.path], Locked: d.locked}
 		if d.path == served {
 			r.recordDB(s, d.path+"/member/snap/db")
 		} else {

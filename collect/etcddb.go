@@ -55,7 +55,7 @@ func (r *run) snapshotRPC(ctx context.Context, s *sink, eps []string, own []data
 		if i >= 0 {
 			f, cm, err = r.snapshotFrom(ctx, s, c, ep, st.DbSize)
 			c.Close()
-			return f, cm, own[i].path, err
+			return f, cm, servedDir(own, own[i].member), err
 		}
 		c.Close()
 		if other == "" {

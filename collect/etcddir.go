@@ -13,6 +13,8 @@ import (
 	"slices"
 	"strings"
 
+	"golang.org/x/sys/unix"
+
 	"coldplane/bundle/archive"
 	"coldplane/bundle/decode/walframe"
 	"coldplane/bundle/hostfacts"
@@ -23,12 +25,13 @@ import (
 type dataDir struct {
 	path   string
 	member uint64 // whose it is, 0 when its log does not say
+	locked bool   // a running etcd holds its log
 }
 
 func (r *run) ownDirs() (out []dataDir) {
 	for _, d := range r.paths.dataDirs {
 		if fi, err := r.root.stat(d + "/member"); err == nil && fi.IsDir() {
-			out = append(out, dataDir{d, r.memberOf(d)})
+			out = append(out, dataDir{d, r.memberOf(d), r.isLocked(d)})
 		}
 	}
 	return out
@@ -76,6 +79,32 @@ func (r *run) memberOf(dir string) uint64 {
 		}
 	}
 	return 0
+}
+
+// isLocked asks the kernel whether a process holds the newest segment of a directory's log, as etcd does. It takes no lock.
+func (r *run) isLocked(dir string) bool {
+	wal, names, _ := r.segments(dir)
+	if len(names) == 0 {
+		return false
+	}
+	f, _, err := r.root.open(path.Join(wal, names[len(names)-1]))
+	if err != nil {
+		return false
+	}
+	defer f.Close()
+	lock := unix.Flock_t{Type: unix.F_RDLCK}
+	return unix.FcntlFlock(f.Fd(), unix.F_OFD_GETLK, &lock) == nil && lock.Type != unix.F_UNLCK
+}
+
+// servedDir returns the directory whose content a member serves, or "". Copies, restores and a new cluster
+// inside the container all have the same member ID, so only the lock tells.
+func servedDir(own []dataDir, member uint64) string {
+	for _, d := range own {
+		if d.member == member && (d.locked || member == 0) {
+			return d.path
+		}
+	}
+	return ""
 }
 
 // recordDB notes a database that is not copied.

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"coldplane/analyze"
+	"coldplane/analyze/etcddir"
 	"coldplane/bundle"
 	"coldplane/bundle/hostfacts"
 )
@@ -27,6 +28,11 @@ func (c *Collected) Of(d *DB) *hostfacts.StoreDigest {
 		}
 	}
 	return nil
+}
+
+// Locked reports whether the collector found a running etcd on a directory. c may be nil.
+func (c *Collected) Locked(d *etcddir.Dir) bool {
+	return c != nil && slices.ContainsFunc(c.Files, func(f hostfacts.EtcdFacts) bool { return f.Locked && (f.Origin == d.Path || f.Origin == d.Resolved) })
 }
 
 // CollectedOn reads a node's etcd/facts.json.

@@ -218,11 +218,16 @@ func isKine(f *bundle.File) bool {
 	return kine.IsSQLite(c)
 }
 
-// adopt takes the snapshot in a bundle for the database of the data directory in
-// use, whose own file stayed on the node: a running etcd gave it, page by page.
+// adopt takes the snapshot in a bundle for the database of the data directory that etcd
+// runs on, whose own file stayed on the node: etcd gave it, page by page.
 func adopt(n *bundle.Node, dbs DBs, saved []*bundle.File) (DBs, []*bundle.File) {
 	i := slices.IndexFunc(dbs, (*DB).InUse)
 	j := slices.IndexFunc(saved, func(f *bundle.File) bool { return f.Origin == hostfacts.SnapshotPath })
+	if seen, err := collected(n); err == nil && (i < 0 || !seen.Locked(dbs[i].Dir)) {
+		if running := slices.IndexFunc(dbs, func(d *DB) bool { return d.Dir.UsedBy == "" && seen.Locked(d.Dir) }); running >= 0 {
+			i = running
+		}
+	}
 	if i < 0 || j < 0 {
 		return dbs, saved
 	}

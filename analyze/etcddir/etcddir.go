@@ -25,7 +25,7 @@ import (
 type Dir struct {
 	Path     string // host path, as configured or found
 	Resolved string // after following links; Path when it does not exist
-	InUse    bool   // the etcd manifest's data directory
+	InUse    bool   // that of the manifest which the kubelet picks, or of one that was moved away to stop etcd
 	Known    bool   // the directory kubeadm remembers
 	UsedBy   string // the server or another static pod whose data it is, as of an etcd for Events
 	Err      error  // why it cannot be listed; nil when it can
@@ -114,7 +114,7 @@ var MaxDirs = bound.New("etcd-directories", 32, "etcd data directories of one no
 var OnNode = &analyze.Fact[Dirs]{
 	Name:  "etcddir.dirs",
 	Kinds: []bundle.Kind{bundle.KindDataDir},
-	Needs: []analyze.Need{staticpod.Manifests, kubeadm.Cluster, etcdservice.OnNode},
+	Needs: []analyze.Need{staticpod.Manifests, staticpod.Parked, kubeadm.Cluster, etcdservice.OnNode},
 	Compute: func(c *analyze.Ctx) (Dirs, error) {
 		n := c.Node()
 		var out Dirs
@@ -131,7 +131,7 @@ var OnNode = &analyze.Fact[Dirs]{
 			return d
 		}
 		if m, err := staticpod.Manifests.Get(c); err == nil {
-			if pod := m.Component(staticpod.Etcd); pod != nil {
+			if pod := m.Picked(staticpod.Etcd); pod != nil {
 				if hp, wal := HostPaths(pod); hp != "" {
 					d := add(hp)
 					d.InUse = true
@@ -148,6 +148,11 @@ var OnNode = &analyze.Fact[Dirs]{
 		l := layout.Of(n)
 		if p := configured(c, l); out.InUse() == nil && p != "" && n.HasDir(p+"/member") {
 			add(p).InUse = true
+		}
+		if parked, _ := staticpod.Parked.Get(c); out.InUse() == nil && parked[staticpod.Etcd] != nil {
+			if p, wal := HostPaths(parked[staticpod.Etcd]); p != "" && wal == "" && n.HasDir(p+"/member") {
+				add(p).InUse = true
+			}
 		}
 		if n.StoreOnly {
 			add("/")

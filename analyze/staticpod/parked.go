@@ -3,6 +3,7 @@ package staticpod
 import (
 	"maps"
 	"path"
+	"slices"
 	"strings"
 
 	"coldplane/analyze"
@@ -40,6 +41,17 @@ func (d *Dir) parked() map[string]*Pod {
 		}
 	}
 	return out
+}
+
+// With returns the directory as it would be if the Parked manifests were moved back.
+func (d *Dir) With(parked map[string]*Pod) *Dir {
+	out := *d
+	for _, name := range []string{Etcd, APIServer, ControllerManager, Scheduler} {
+		if pod := parked[name]; pod != nil && d.Component(name) == nil {
+			out.Entries = append(slices.Clip(out.Entries), pod.entry)
+		}
+	}
+	return &out
 }
 
 // Held reports that a recovery plan has moved a component's manifest away, and has yet to put it back.

@@ -38,6 +38,8 @@ type EtcdFacts struct {
 	Records     int64        `json:"records"`
 	Digest      *StoreDigest `json:"digest,omitempty"` // absent when the database is damaged
 	Snaps       []SnapFacts  `json:"snaps,omitempty"`
+	// Locked says that a running etcd holds the write-ahead log of the data directory. Earlier releases did not record it.
+	Locked bool `json:"locked,omitempty"`
 }
 
 // SnapFacts are one raft snapshot file.
