@@ -19,6 +19,7 @@ import (
 	"coldplane/internal/evidence/masked"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/config"
+	"coldplane/internal/model/etcddata"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -42,6 +43,7 @@ var _ = Rules.Add(&analyze.Rule{
 	},
 	Needs: []analyze.Need{staticpod.Manifests, running.Config},
 	Wants: []analyze.Need{etcddir.OnNode, etcddb.OnNode, provenance.OfNode, host.Mounts},
+	Uses:  []analyze.Need{etcddata.OnNode},
 	Run:   dataDirMismatch,
 })
 
@@ -51,7 +53,7 @@ func dataDirMismatch(p *analyze.Pass) error {
 	if cfg.External() {
 		return p.NotApplicable("kubeadm-config specifies an external etcd")
 	}
-	pod := m.Component(staticpod.Etcd)
+	pod := m.Picked(staticpod.Etcd)
 	if pod == nil {
 		return config.Absent(p, staticpod.Etcd)
 	}
@@ -87,13 +89,14 @@ func dataDirMismatch(p *analyze.Pass) error {
 	case remembered.Err == nil && remembered.DB != nil:
 		sev = report.Critical
 		what = msg.Sprintf("%s still holds etcd data (%s), so the next kubeadm upgrade will start etcd on that data.", want, bundle.FormatBytes(remembered.Bytes()))
-		dbs, _ := etcddb.OnNode.Try(p, p.Node())
-		if its, used := storeOf(dbs, remembered), storeOf(dbs, dirs.At(live)); ahead(its, used) {
-			what = msg.Sprintf("%s has the newer data (revision %d, compared with %d in use). The manifest is wrong, not kubeadm-config.", want, its.Store.Current(), used.Store.Current())
+		if data := etcddata.Of(p); slices.Contains(data.Stranded, data.At(want)) {
+			what = msg.Sprintf("%s has data that %s lacks, so either of the two may be the wrong one.", want, live)
 			fix = []report.Step{
-				look.Do(msg.Sprintf("Stop etcd on this node, and copy both %s and %s off the node. Do not delete either.", want, live)),
-				look.Do(msg.Sprintf("Set the hostPath of the volume %s back to %s, unless you need the writes that only %s has.", mount.Volume, want, live)),
+				look.Do(msg.Sprintf("Copy both %s and %s off the node. Do not delete either.", want, live)),
+				look.Host("Compare them, and name the one to keep in both the manifest and kubeadm-config.", "coldplane diff "+shell.Quote(want)+" "+shell.Quote(live)),
 			}
+		} else if old := data.At(want); old != nil && old.GivenUp {
+			what = msg.Sprintf("%s was restored from a snapshot. The next kubeadm upgrade will undo that restore, and start etcd on the old data in %s.", live, want)
 		} else if d := dirs.At(live); d == nil || d.DB == nil {
 			fix = slices.Insert(fix, 0, look.Host(msg.Sprintf("Check that %s has etcd's data. If it has none, set the hostPath of the volume %s back to %s, and skip the other steps.", live, mount.Volume, want),
 				"ls -l "+shell.Quote(live+"/member/snap/db")))

@@ -24,6 +24,7 @@ import (
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/config"
 	"coldplane/internal/model/defect"
+	"coldplane/internal/model/etcddata"
 	"coldplane/internal/model/kinedb"
 	"coldplane/internal/model/procedure"
 	"coldplane/internal/model/reason"
@@ -53,8 +54,8 @@ var _ = Rules.Add(&analyze.Rule{
 		{Name: "manifest", Default: 30, Unit: "minutes", Source: "the kubelet starts etcd within seconds of its manifest; pulling an image can take minutes"},
 		{Name: "founded", Default: 24, Unit: "hours", Source: "like older, for a directory that etcd has used since; certificates are sometimes created before the first start"},
 	},
-	Wants:    []analyze.Need{config.ControlPlane, etcddir.OnNode, etcdwal.OnNode, etcddb.OnNode, provenance.OfNode, host.Listings, logs.OnNode, objects.LastWrites},
-	Uses:     []analyze.Need{etcddb.Restorables, quorum.Joined, host.Mounts, pki.Files, procedure.OpenPlan, objects.OnNode, identity.OfSet},
+	Wants:    []analyze.Need{config.ControlPlane, etcddir.OnNode, etcdwal.OnNode, etcddb.OnNode, provenance.OfNode, host.Listings, logs.OnNode},
+	Uses:     []analyze.Need{etcddata.OnNode, etcddb.Restorables, quorum.Joined, host.Mounts, pki.Files, procedure.OpenPlan, objects.OnNode, identity.OfSet},
 	Run:      emptyDataDir,
 	Fallback: said.Doubted(),
 })
@@ -85,7 +86,7 @@ func emptyDataDir(p *analyze.Pass) error {
 		what, at, err = lacks(p.Node(), d)
 		if what == "" {
 			if f := cmp.Or(startedWithout(p, etcd, ds, d), serverStartedEmpty(p, ds, d)); f != nil {
-				p.Report(withLostData(p, *f, ds))
+				p.Report(withLostData(p, *f))
 				return nil
 			}
 		}
@@ -102,7 +103,7 @@ func emptyDataDir(p *analyze.Pass) error {
 		return nil
 	}
 	fault := msg.Sprintf("The etcd data directory %s.", what)
-	seen := append([]analyze.Evidence{analyze.See(at, what.String())}, dataDirSetting(etcd, analyze.Context)...)
+	seen := append([]analyze.Evidence{analyze.See(at, what.String())}, dataDirSetting(p, etcd, analyze.Context)...)
 	if r := remains(p, d); r != nil {
 		r.Subject = "etcd data directory"
 		r.Text = msg.Sentences(fault, r.Text)
@@ -145,17 +146,22 @@ func emptyDataDir(p *analyze.Pass) error {
 		Text:     msg.Sentences(fault, existedBefore(proof), next),
 		Evidence: evidence,
 		Defect:   defect.DataDirEmpty{Dir: d.Path},
-	}, ds))
+	}))
 	return nil
 }
 
 // dataDirSetting shows the line that puts etcd's data directory on the host, if the input has one.
-func dataDirSetting(etcd *config.Component, show func(bundle.Ref, string) analyze.Evidence) []analyze.Evidence {
+func dataDirSetting(p *analyze.Pass, etcd *config.Component, show func(bundle.Ref, string) analyze.Evidence) []analyze.Evidence {
 	flag, _ := etcd.Flag("data-dir")
 	if flag.Value == "" || etcd.Generated(flag) {
 		return nil
 	}
-	if mount := etcd.Mount(flag.Value); !mount.VolumeRef.IsZero() {
+	mount := etcd.Mount(flag.Value)
+	if picked := etcddata.Of(p).Manifest; picked != nil && etcd.Pod != nil && picked != etcd.Pod {
+		own, _ := picked.Setting("data-dir")
+		mount = picked.Resolve(picked.Main(), own.Value)
+	}
+	if !mount.VolumeRef.IsZero() {
 		return []analyze.Evidence{show(mount.VolumeRef, "hostPath: "+mount.HostPath)}
 	}
 	return []analyze.Evidence{show(flag.Ref, flag.Text())}
@@ -249,6 +255,9 @@ func olderCluster(p *analyze.Pass, etcd *config.Component, ds etcddir.Dirs, d *e
 	if made.IsZero() {
 		return "", nil
 	}
+	if what, e := olderSnapshot(p, made); what != "" {
+		return what, e
+	}
 	if what, e := olderFiles(p, made, time.Duration(p.Param("older")*float64(time.Minute))); what != "" {
 		return msg.Sprintf("%s and the directory last changed at %s", what, bundle.FormatTime(made)), e
 	}
@@ -266,6 +275,16 @@ func elsewhere(ds etcddir.Dirs, d *etcddir.Dir) (msg.Text, []analyze.Evidence) {
 	for _, o := range ds {
 		if o != d && o.DB != nil && o.UsedBy == "" {
 			return msg.Sprintf("%s on this node holds etcd data (%s)", o.Path, bundle.FormatBytes(o.Bytes())), []analyze.Evidence{analyze.Context(o.DB.Ref(), bundle.FormatBytes(o.DB.Size))}
+		}
+	}
+	return "", nil
+}
+
+// olderSnapshot finds a snapshot from before a time. One from before the CA is of a cluster that was reset on purpose.
+func olderSnapshot(p *analyze.Pass, than time.Time) (msg.Text, []analyze.Evidence) {
+	for _, s := range etcddata.Of(p).Snapshots {
+		if older, _ := olderFiles(p, s.ModTime, 0); older != "" && s.ModTime.Before(than) {
+			return msg.Sprintf("the snapshot %s was saved at %s", s.Path, bundle.FormatTime(s.ModTime)), []analyze.Evidence{analyze.Expect(s.Ref, s.Path)}
 		}
 	}
 	return "", nil

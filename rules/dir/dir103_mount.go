@@ -1,27 +1,23 @@
 package dir
 
 import (
-	"cmp"
 	"path"
 	"slices"
 	"strings"
 
 	"coldplane/analyze"
-	"coldplane/analyze/etcddb"
-	"coldplane/analyze/etcddir"
-	"coldplane/analyze/etcdwal"
 	"coldplane/analyze/host"
 	"coldplane/bundle"
-	"coldplane/bundle/decode/walframe"
 	"coldplane/bundle/hostfacts"
 	"coldplane/internal/evidence/mounttab"
 	"coldplane/internal/evidence/planfiles"
 	"coldplane/internal/model/defect"
+	"coldplane/internal/model/etcddata"
 	"coldplane/internal/text/msg"
 )
 
 // withLostData says where the data of an empty directory went, if the node shows that.
-func withLostData(p *analyze.Pass, f analyze.Finding, ds etcddir.Dirs) analyze.Finding {
+func withLostData(p *analyze.Pass, f analyze.Finding) analyze.Finding {
 	f = withLostDisk(p, f)
 	empty, ok := f.Defect.(defect.DataDirEmpty)
 	if nested := nestedData(p.Node(), empty.Dir); ok && empty.Disk == nil && nested != nil {
@@ -30,16 +26,15 @@ func withLostData(p *analyze.Pass, f analyze.Finding, ds etcddir.Dirs) analyze.F
 		f.Evidence = append(f.Evidence, analyze.Context(nested.Ref(), "modified "+bundle.FormatTime(nested.ModTime)))
 		return f
 	}
-	others := slices.DeleteFunc(slices.Clone(ds), func(d *etcddir.Dir) bool {
-		return d.InUse || !d.Member() || d.UsedBy != "" || !f.ObservedAt.IsZero() && d.Newest().After(f.ObservedAt)
+	data := etcddata.Of(p)
+	others := slices.DeleteFunc(slices.Clone(data.Spares), func(d *etcddata.Dir) bool {
+		return !d.Member() || !f.ObservedAt.IsZero() && d.LastWrite().After(f.ObservedAt) // a copy of the new cluster
 	})
 	if !ok || empty.Disk != nil || len(others) == 0 {
 		return f
 	}
-	// Of copies with the same times, a whole data directory comes before a bare member directory. Its database lies deeper.
-	depth := func(d *etcddir.Dir) int { return strings.Count(strings.TrimPrefix(d.DB.Origin, d.Path), "/") }
-	old := slices.MaxFunc(others, func(a, b *etcddir.Dir) int { return cmp.Or(a.Newest().Compare(b.Newest()), depth(a)-depth(b)) })
-	if damaged(p, old) {
+	old := others[0]
+	if old.Damaged() {
 		f.Text = msg.Sentences(f.Text, msg.Sprintf("The data in %s is damaged, so etcd cannot go back to it.", old.Path))
 		return f
 	}
@@ -56,16 +51,6 @@ func nestedData(n *bundle.Node, dir string) *bundle.File {
 		return found[0]
 	}
 	return nil
-}
-
-// damaged reports a directory whose database or log is known to be broken.
-func damaged(p *analyze.Pass, d *etcddir.Dir) bool {
-	dbs, _ := etcddb.OnNode.Try(p, p.Node())
-	logs, _ := etcdwal.OnNode.Try(p, p.Node())
-	db := dbs.Of(d)
-	return db != nil && (db.Damaged() || db.Store != nil && !db.Store.Clean()) || slices.ContainsFunc(logs, func(l *etcdwal.Dir) bool {
-		return l.Dir == d && l.Log != nil && (l.Log.Start == walframe.StartRefuses || l.Log.Start == walframe.StartDrops)
-	})
 }
 
 // withLostDisk says where the data of an empty directory went, if the node is meant to mount a

@@ -18,6 +18,7 @@ import (
 	"coldplane/internal/evidence/layout"
 	"coldplane/internal/model/config"
 	"coldplane/internal/model/defect"
+	"coldplane/internal/model/etcddata"
 	"coldplane/internal/model/event"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -203,12 +204,8 @@ func hadData(p *analyze.Pass, l *logs.Node, s *founding, ds etcddir.Dirs, d *etc
 	if what, e := elsewhere(others, d); what != "" {
 		return what, e
 	}
-	backups, _ := etcddb.Restorables.Try(p, p.Node())
-	for _, b := range backups {
-		// A backup from before the CA is of a cluster that was reset on purpose.
-		if older, _ := olderFiles(p, b.ModTime, 0); older != "" && b.ModTime.Before(s.start.Time) {
-			return msg.Sprintf("the snapshot %s was saved at %s", b.Path, bundle.FormatTime(b.ModTime)), []analyze.Evidence{analyze.Expect(b.Ref, b.Path)}
-		}
+	if what, e := olderSnapshot(p, s.start.Time); what != "" {
+		return what, e
 	}
 	return olderFiles(p, s.start.Time, time.Duration(p.Param("founded")*float64(time.Hour)))
 }
@@ -217,6 +214,6 @@ func hadData(p *analyze.Pass, l *logs.Node, s *founding, ds etcddir.Dirs, d *etc
 // copy made since, and proves nothing of a time before. Member and cluster ids
 // do not tell, a cluster founded anew with the same flags has the old ones.
 func copied(p *analyze.Pass, s *founding, o *etcddir.Dir) bool {
-	last, err := objects.LastWrites.Try(p, p.Node())
-	return err == nil && last[o.Path].After(s.start.Time)
+	d := etcddata.Of(p).At(o.Path)
+	return d != nil && d.LastWrite().After(s.start.Time)
 }

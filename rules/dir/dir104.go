@@ -2,19 +2,19 @@ package dir
 
 import (
 	"fmt"
+	"slices"
 	"strings"
-	"time"
 
 	"coldplane/analyze"
 	"coldplane/analyze/etcddb"
 	"coldplane/analyze/etcddir"
-	"coldplane/analyze/objects"
 	"coldplane/analyze/provenance"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/config"
 	"coldplane/internal/model/defect"
+	"coldplane/internal/model/etcddata"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -34,7 +34,8 @@ var _ = Rules.Add(&analyze.Rule{
 		Since: "v0.1",
 	},
 	Needs: []analyze.Need{config.ControlPlane},
-	Wants: []analyze.Need{etcddir.OnNode, etcddb.OnNode, objects.LastWrites, provenance.OfNode},
+	Wants: []analyze.Need{etcddir.OnNode, etcddb.OnNode, provenance.OfNode},
+	Uses:  []analyze.Need{etcddata.OnNode},
 	Run:   severalDirs,
 })
 
@@ -52,14 +53,15 @@ func severalDirs(p *analyze.Pass) error {
 	if used == nil {
 		return p.NotApplicable("the data directory is not on a hostPath volume")
 	}
-	dbs, err := etcddb.OnNode.Try(p, p.Node())
+	_, err = etcddb.OnNode.Try(p, p.Node())
+	data := etcddata.Of(p)
 	known := false
-	for _, d := range ds {
+	for _, d := range data.Dirs {
 		known = known || d.Err == nil
-		if d == used || d.DB == nil || d.UsedBy != "" || strings.HasPrefix(d.Path, "/etc/kubernetes/tmp/") {
+		if d.InUse || d.DB == nil || d.UsedBy != "" || strings.HasPrefix(d.Path, "/etc/kubernetes/tmp/") {
 			continue // kubeadm's own copies lie in /etc/kubernetes/tmp
 		}
-		other(p, etcd, used, d, dbs)
+		other(p, etcd, data, d)
 	}
 	if !known {
 		p.UnknownErr(bundle.KindDataDir, p.Node(), used.Err)
@@ -69,79 +71,59 @@ func severalDirs(p *analyze.Pass) error {
 	return nil
 }
 
-func other(p *analyze.Pass, etcd *config.Component, used, d *etcddir.Dir, dbs etcddb.DBs) {
-	mine, its := storeOf(dbs, used), storeOf(dbs, d)
-	sev := report.Info
-	text := msg.Sprintf("%s is an unused etcd data directory. It holds another copy of etcd's data (%s), while etcd uses %s.", d.Path, about(p, d, its), used.Path)
-	unused := defect.UnusedData{Dir: d.Path, Used: used.Path}
+func other(p *analyze.Pass, etcd *config.Component, data *etcddata.Account, d *etcddata.Dir) {
+	used, unused := data.Used, defect.UnusedData{Dir: d.Path, Used: data.Used.Path}
+	f := analyze.Finding{Subject: "etcd data directory " + d.Path, Severity: report.Info,
+		Text: msg.Sprintf("%s is an unused etcd data directory. It holds another copy of etcd's data (%s), while etcd uses %s.", d.Path, about(p, d), used.Path)}
 	switch {
 	case d.OfPlan():
-		text = msg.Sprintf("%s is left from a recovery plan. etcd uses %s.", d.Path, used.Path)
-	case its.Unserved():
-		sev = report.Medium
-		text = msg.Sprintf("A snapshot was restored into %s, but etcd does not use it. The manifest mounts %s (%s) instead of the restored data (%s).", d.Path, used.Path, about(p, used, mine), about(p, d, its))
-		unused.Restored = true
-	case ahead(its, mine):
-		text = msg.Sprintf("etcd uses %s, but the unused directory %s has a higher revision. The unused data (%s) is ahead of the data in use (%s).", used.Path, d.Path, about(p, d, its), about(p, used, mine))
-		if wrote, ended, ok := later(p, used, d); ok {
-			text = msg.Sentences(text, msg.Sprintf("The unused directory was last written at %s and the one in use at %s, which suggests a restore that left the writes after the snapshot only in the unused directory.",
-				ended.Format(stamp), wrote.Format(stamp)))
-			break
-		}
-		sev = report.High
-		unused.Newer = true
+		f.Text = msg.Sprintf("%s is left from a recovery plan. etcd uses %s.", d.Path, used.Path)
+	case d.GivenUp:
+		f.Text = msg.Sprintf("%s holds the data from before a restore (%s). etcd uses the restored data in %s.", d.Path, about(p, d), used.Path)
+	case d.Pending():
+		f.Severity, unused.Restored = report.Medium, true
+		f.Text = msg.Sprintf("A snapshot was restored into %s, but etcd does not use it. The manifest mounts %s (%s) instead of the restored data (%s).", d.Path, used.Path, about(p, used), about(p, d))
+	case slices.Contains(data.Stranded, d) && d.ToUsed.CopiedAt == 0: // RST102 reports the other
+		f.Severity, f.Text, unused.Newer = report.High, stranded(data, d), true
+	case d.ToUsed.Objects > 0 && d.ToUsed.Relation != etcddata.OtherCluster:
+		f.Text = msg.Sentences(f.Text, msg.Sprintf("Only %s has %s.", d.Path, d.ToUsed.Describe()))
 	}
-	evidence := append([]analyze.Evidence{analyze.See(d.DB.Ref(), about(p, d, its).String())}, dataDirSetting(etcd, analyze.Expect)...)
+	f.Evidence = append([]analyze.Evidence{analyze.See(d.DB.Ref(), about(p, d).String())}, dataDirSetting(p, etcd, analyze.Expect)...)
 	if used.DB != nil {
-		evidence = append(evidence, analyze.Context(used.DB.Ref(), about(p, used, mine).String()))
+		f.Evidence = append(f.Evidence, analyze.Context(used.DB.Ref(), about(p, used).String()))
 	}
-	f := analyze.Finding{Subject: "etcd data directory " + d.Path, Severity: sev, Text: text, Evidence: evidence, Defect: unused}
-	if d.OfPlan() {
+	if f.Defect = unused; d.OfPlan() {
 		f.Defect = defect.LeftByPlan
 	}
 	p.Report(f)
 }
 
-// later returns the last writes of the directory in use and of another one,
-// when the one in use went on longer.
-func later(p *analyze.Pass, used, d *etcddir.Dir) (wrote, ended time.Time, ok bool) {
-	last, err := objects.LastWrites.Try(p, p.Node())
-	if err != nil {
-		return wrote, ended, false
+// stranded says what the cluster lacks of an unused directory.
+func stranded(data *etcddata.Account, d *etcddata.Dir) (text msg.Text) {
+	switch used := data.Used; {
+	case used.EmptyBeside(d.Content):
+		return msg.Sprintf("etcd has a new, empty cluster in %s, and does not use the data in %s.", used.Path, d.Path)
+	case data.Undone(d):
+		text = msg.Sprintf("etcd has left the restored data in %s, and uses the older directory %s again.", d.Path, used.Path)
+	default:
+		text = msg.Sprintf("etcd uses %s, which lacks writes that are in the unused directory %s.", used.Path, d.Path)
 	}
-	wrote, ok1 := last[used.Path]
-	ended, ok2 := last[d.Path]
-	return wrote.UTC(), ended.UTC(), ok1 && ok2 && wrote.After(ended)
-}
-
-func storeOf(dbs etcddb.DBs, d *etcddir.Dir) *etcddb.DB {
-	if len(dbs) == 0 {
-		return nil
+	if d.ToUsed.Objects > 0 {
+		text = msg.Sentences(text, msg.Sprintf("Only %s has %s.", d.Path, d.ToUsed.Describe()))
 	}
-	return dbs.Of(d)
-}
-
-// ahead reports a database that knows more than the one in use, other than by a
-// restore.
-func ahead(its, used *etcddb.DB) bool {
-	return its != nil && its.Store != nil && used != nil && used.Store != nil && its.Store.Current() > used.Store.Current() && !lately(used)
-}
-
-// lately reports a directory that was restored and has hardly been used since:
-// far fewer raft entries than revisions. That it is behind is what a restore is.
-func lately(db *etcddb.DB) bool {
-	const started = 100 // entries: etcd's own at its start, and the first writes
-	s := db.Store
-	return s.Restored() || s.Meta.HasConsistentIndex && len(s.Members) > 0 && s.Meta.ConsistentIndex <= started && int64(s.Meta.ConsistentIndex) < s.Current()
+	if data.At(data.Kubeadm) == data.Used && d.MemberDir() != d.Path {
+		text = msg.Sentences(text, msg.Sprintf("kubeadm-config specifies %s, so kubeadm puts that directory back whenever it writes the manifest.", data.Kubeadm))
+	}
+	return text
 }
 
 // about describes a directory in a few words.
-func about(p *analyze.Pass, d *etcddir.Dir, db *etcddb.DB) msg.Text {
+func about(p *analyze.Pass, d *etcddata.Dir) msg.Text {
 	var s []msg.Text
-	if db != nil && db.Store != nil {
-		s = append(s, msg.Sprintf("revision %d", db.Store.Current()))
-		if n := len(db.Store.Members); n == 1 {
-			s = append(s, msg.Sprintf("member %s", fmt.Sprintf("%x", db.Store.Members[0].ID)))
+	if d.Store != nil {
+		s = append(s, msg.Sprintf("revision %d", d.Revision))
+		if n := len(d.Store.Members); n == 1 {
+			s = append(s, msg.Sprintf("member %s", fmt.Sprintf("%x", d.Store.Members[0].ID)))
 		} else if n > 0 {
 			s = append(s, msg.Sprintf("%d members", n))
 		}

@@ -20,6 +20,7 @@ import (
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/config"
 	"coldplane/internal/model/defect"
+	"coldplane/internal/model/etcddata"
 	"coldplane/internal/model/event"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
@@ -154,7 +155,7 @@ func defaultIdentity(p *analyze.Pass) error {
 		for _, x := range m.s.Members {
 			peers = append(peers, x.PeerURLs)
 		}
-		if _, proven := restored(m.s); fresh(m.s) || oneMachine(peers) || !contradicted && !proven {
+		if proven := etcddata.RestoreSign(m.s) != ""; m.db.Unserved() || oneMachine(peers) || !contradicted && !proven {
 			continue
 		}
 		for _, x := range m.s.Members {

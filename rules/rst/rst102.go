@@ -2,20 +2,20 @@ package rst
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"time"
 
 	"coldplane/analyze"
 	"coldplane/analyze/etcddb"
-	"coldplane/analyze/etcdstore"
-	"coldplane/analyze/etcdwal"
 	"coldplane/analyze/logs"
 	"coldplane/analyze/logs/signature"
-	"coldplane/analyze/objects"
 	"coldplane/analyze/pki"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/defect"
+	"coldplane/internal/model/etcddata"
 	"coldplane/internal/model/event"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
@@ -25,7 +25,7 @@ import (
 
 var _ = Rules.Add(&analyze.Rule{
 	ID: "RST102", Name: "revision-went-backwards", Scope: analyze.PerNode,
-	Severities: []report.Severity{report.High, report.Medium},
+	Severities: []report.Severity{report.High, report.Medium, report.Low},
 	Component:  component.EtcdCluster, Reason: reason.RevisionWentBack,
 	Doc: analyze.Doc{
 		Title: "etcd's revision went backwards after a restore",
@@ -39,7 +39,7 @@ var _ = Rules.Add(&analyze.Rule{
 	},
 	Params:   []analyze.Param{{Name: "margin", Default: 100, Unit: "revisions", Source: "a restarted member may be slightly behind the revision that it logged"}},
 	Wants:    []analyze.Need{etcddb.OnNode, logs.OnNode, pki.Starts},
-	Uses:     []analyze.Need{etcdwal.OnNode},
+	Uses:     []analyze.Need{etcddata.OnNode},
 	Run:      wentBack,
 	Fallback: said.Doubted(said.Condition{Name: "far-apart", Sure: farApart}),
 })
@@ -66,7 +66,7 @@ func wentBack(p *analyze.Pass) error {
 			bumped = len(live.Store.Bumps) > 0
 		}
 		if live != nil && !bumped && !live.Store.Lossy {
-			olderRevision(p, dbs, live)
+			olderRevision(p)
 		}
 	}
 	l, err := logs.OnNode.Try(p, n)
@@ -93,7 +93,7 @@ func wentBack(p *analyze.Pass) error {
 			}
 			if restartedSince(p, hit.Time) {
 				f.Severity = report.Medium
-				f.Text = msg.Sentences(f.Text, msg.Text("The control plane and the kubelets in the input were restarted since then, but other watch clients may not have been."))
+				f.Text = msg.Sentences(f.Text, othersMayBeStale)
 			}
 			p.Report(f)
 		}
@@ -104,6 +104,8 @@ func wentBack(p *analyze.Pass) error {
 	}
 	return nil
 }
+
+var othersMayBeStale = msg.Text("The control plane and the kubelets in the input were restarted since then, but other watch clients may not have been.")
 
 // restartedSince reports that every node's API server, controller-manager,
 // scheduler and kubelet are known to have started after a time.
@@ -122,54 +124,41 @@ func restartedSince(p *analyze.Pass, t time.Time) bool {
 	return true
 }
 
-// olderRevision compares the database in use with others of the same cluster on
-// the node that are further on.
-func olderRevision(p *analyze.Pass, dbs etcddb.DBs, live *etcddb.DB) {
-	ns, err := objects.New(live).Namespace("kube-system")
-	if err != nil {
-		return
-	}
-	for _, db := range dbs {
-		if db == live || db.Dir == nil || db.Store == nil || db.Store.Lossy || db.Store.MaxRev <= live.Store.MaxRev {
+// olderRevision reports a restore in use that has not reached the revision of the data which it replaced.
+func olderRevision(p *analyze.Pass) {
+	data := etcddata.Of(p)
+	for _, old := range data.Dirs {
+		live := data.Used
+		if !old.GivenUp || old.Pending() || old.Cluster == "" || old.Cluster != live.Cluster || old.Revision <= live.Revision {
 			continue
-		}
-		o := objects.New(db)
-		other, err := o.Namespace("kube-system")
-		if err != nil || other.Value.UID != ns.Value.UID || ns.Value.UID == "" {
-			continue
-		}
-		why, ok := restored(live.Store)
-		if !ok {
-			if why, ok = otherMembers(live.Store, db.Store); !ok {
-				continue
-			}
 		}
 		f := analyze.Finding{
 			Subject: "etcd revision", Severity: report.Medium, Confidence: report.Probable,
 			Text: msg.Sprintf("etcd was restored to an older revision without a revision bump. The current database is at revision %d, but the one in %s was at %d. Evidence of the restore: %s.",
-				live.Store.MaxRev, db.Dir.Path, db.Store.MaxRev, why),
-			Evidence: []analyze.Evidence{analyze.See(live.Ref(), fmt.Sprintf("revision %d", live.Store.MaxRev)), analyze.Expect(db.Ref(), fmt.Sprintf("revision %d", db.Store.MaxRev))},
+				live.Revision, old.Path, old.Revision, live.RestoreSign),
+			Evidence: []analyze.Evidence{analyze.See(live.Database.Ref(), fmt.Sprintf("revision %d", live.Revision)), analyze.Expect(old.Database.Ref(), fmt.Sprintf("revision %d", old.Revision))},
 		}
-		if last, ok := o.LastWrite(); ok {
-			f.Evidence = append(f.Evidence, analyze.Context(db.AtKey(last.Key, last.Rev), "last write "+bundle.FormatTime(last.Time)))
+		if last := old.LastWrite(); !last.IsZero() && restartedSince(p, last) {
+			f.Severity, f.Text = report.Low, msg.Sentences(f.Text, othersMayBeStale)
 		}
 		p.Report(f)
 		return
 	}
 }
 
-// otherMembers reports two databases of one Kubernetes cluster whose member lists
-// have nothing in common: the newer list was made by a restore.
-func otherMembers(a, b *etcdstore.Store) (msg.Text, bool) {
-	if len(a.Members) == 0 || len(b.Members) == 0 {
-		return "", false
+// staleCopy reports that etcd runs on a copy of its data, while the original has writes that the copy never got.
+func staleCopy(p *analyze.Pass) bool {
+	data := etcddata.Of(p)
+	i := slices.IndexFunc(data.Stranded, func(d *etcddata.Dir) bool { return d.ToUsed.CopiedAt > 0 })
+	if i < 0 {
+		return false
 	}
-	for _, m := range a.Members {
-		for _, o := range b.Members {
-			if m.ID == o.ID {
-				return "", false
-			}
-		}
-	}
-	return msg.Text("the member lists differ"), true
+	old, live := data.Stranded[i], data.Used
+	shared := old.ToUsed.CopiedAt
+	p.Report(analyze.Finding{Subject: "etcd revision", Severity: report.High, Reason: reason.StaleCopy, ObservedAt: old.Newest(), Defect: defect.StaleCopy{Original: old.Path, Copy: live.Path},
+		Text: msg.Sentences(msg.Sprintf("etcd runs on an older copy of its data, which lacks the last writes in %s.", old.Path),
+			msg.Sprintf("The original has committed entries up to %d, and the copy in %s went on from %d.", old.Log.State.Commit, live.Path, shared)),
+		Evidence: []analyze.Evidence{analyze.See(live.LogRef, fmt.Sprintf("term %d ends at entry %d", old.Log.LastTerm, shared)),
+			analyze.Expect(old.LogRef, fmt.Sprintf("term %d is committed up to entry %d", old.Log.LastTerm, old.Log.State.Commit))}})
+	return true
 }

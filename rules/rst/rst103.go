@@ -13,6 +13,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/model/config"
+	"coldplane/internal/model/etcddata"
 	"coldplane/internal/model/event"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
@@ -34,6 +35,7 @@ var _ = Rules.Add(&analyze.Rule{
 	},
 	Needs: []analyze.Need{logs.OnNode},
 	Wants: []analyze.Need{etcddb.OnNode, etcdwal.OnNode, pki.Starts, config.ControlPlane},
+	Uses:  []analyze.Need{etcddata.OnNode},
 	Run:   notRestarted,
 })
 
@@ -169,6 +171,10 @@ func restoreTime(p *analyze.Pass, n *bundle.Node, l *logs.Node) (time.Time, anal
 			}
 			break
 		}
+	}
+	// The kubelet deletes that log after some restarts.
+	if data, err := etcddata.OnNode.Try(p, n); err == nil && !data.RestoreBegan().IsZero() {
+		return data.RestoreBegan(), analyze.Context(n.Ref(data.Used.Path), data.Used.RestoreSign.String()), true
 	}
 	return time.Time{}, analyze.Evidence{}, false
 }

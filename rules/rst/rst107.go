@@ -16,6 +16,7 @@ import (
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/config"
 	"coldplane/internal/model/defect"
+	"coldplane/internal/model/etcddata"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -90,7 +91,8 @@ func foreignIdentity(p *analyze.Pass) error {
 // or for an export the log of an etcd member.
 func restoredObjects(p *analyze.Pass, s *objects.Set) (why msg.Text, ok bool) {
 	if !s.Exported() {
-		return restored(s.Store)
+		sign := etcddata.RestoreSign(s.Store)
+		return sign, sign != ""
 	}
 	for _, n := range p.Nodes() {
 		if l, err := logs.OnNode.Try(p, n); err == nil {

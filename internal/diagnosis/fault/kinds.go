@@ -100,13 +100,13 @@ var kinds = map[report.Reason]Kind{
 
 	// To etcd, it is a new member, and a new cluster has none of the objects that kubeadm creates.
 	reason.DataDirEmpty: {Effects: effects{IfTotal.Of(reason.BindingMissing, reason.Forbidden, reason.CertificateWrongUsage, reason.EndpointRefuses),
-		OnNode.Of(reason.RaftLogBehind, reason.MemberMismatch, reason.ClusterSplit, reason.RevisionWentBack)}},
+		OnNode.Of(reason.SeveralDataDirs, reason.RaftLogBehind, reason.MemberMismatch, reason.ClusterSplit, reason.RevisionWentBack)}},
 	reason.DataDiverged: {Effects: effects{Anywhere.Of(reason.CorruptAlarm)}},
 
 	reason.DataOutsideHostPath:         {Effects: effects{OnNode.Of(reason.DataDirEmpty, reason.RaftLogBehind, reason.MemberMismatch, reason.ClusterSplit, reason.RevisionWentBack)}},
 	reason.DataDirMismatch:             {Effects: effects{OnNode.Of(reason.RevisionWentBack)}},
 	reason.SeveralDataDirs:             {Effects: effects{OnNode.Of(reason.RevisionWentBack)}},
-	reason.RestoredWithDefaultIdentity: {Effects: effects{OnNode.Of(reason.DataDirMismatch, reason.SeveralDataDirs, reason.ClusterSplit, reason.MembersDown, reason.MembersAndNodesDisagree, reason.StaleMember, reason.MemberNotStarted)}},
+	reason.RestoredWithDefaultIdentity: {Effects: effects{IfBreaking.Of(reason.DataDirMismatch, reason.SeveralDataDirs), OnNode.Of(reason.ClusterSplit, reason.MembersDown, reason.MembersAndNodesDisagree, reason.StaleMember, reason.MemberNotStarted)}},
 	reason.RestoredForeignData:         {Effects: effects{Anywhere.Of(reason.EncryptionKeyMissing)}},
 	reason.RevisionWentBack:            {Favors: Anywhere.Of(reason.StaleAfterRestore)},
 

@@ -1,10 +1,6 @@
 package procedure
 
 import (
-	"cmp"
-	"slices"
-	"time"
-
 	"coldplane/analyze"
 	"coldplane/analyze/etcddir"
 	"coldplane/analyze/staticpod"
@@ -25,28 +21,16 @@ var restore = &Procedure{
 	},
 }
 
-// etcdPod returns etcd's manifest, in the kubelet's directory or else where it was moved to, or nil.
-func (s *Scene) etcdPod() *staticpod.Pod {
-	if s.manifests == nil {
-		return nil
-	}
-	return cmp.Or(s.manifests.Component(staticpod.Etcd), s.parked[staticpod.Etcd])
-}
-
-// restored finds, on a node whose etcd does not work, a restored directory that has never served and that is newer than the data
-// which the manifest names. An older one may be left from a test of the backup.
+// restored finds a restore that has never served, on a node where somebody has stopped the control plane for it.
 func restored(s *Scene) []Trace {
-	pod := s.etcdPod()
-	if pod == nil || !s.dated || s.health.Of(component.Etcd).Now().State == health.Up {
+	d := s.data.PendingRestore()
+	if d == nil || s.data.Manifest == nil || !s.dated {
 		return nil
 	}
-	unserved := slices.DeleteFunc(slices.Clone(s.dirs), func(d *etcddir.Dir) bool { return !d.Member() || d.OfPlan() || !s.databases.Of(d).Unserved() })
-	if len(unserved) == 0 {
+	if named, _ := etcddir.HostPaths(s.data.Manifest); named == "" {
 		return nil
 	}
-	d := slices.MaxFunc(unserved, func(a, b *etcddir.Dir) int { return a.DB.ModTime.Compare(b.DB.ModTime) })
-	named, _ := etcddir.HostPaths(pod)
-	if used := s.dirs.At(named); named == "" || used != nil && used.DB != nil && used.DB.ModTime.Sub(d.DB.ModTime) > time.Minute {
+	if s.health.Of(component.Etcd).Now().State == health.Up && s.parked[staticpod.APIServer] == nil {
 		return nil
 	}
 	return []Trace{{Text: msg.Sprintf("A snapshot was restored into %s", d.Path), Node: s.node, Target: d.Path, Time: d.DB.ModTime,
@@ -54,7 +38,7 @@ func restored(s *Scene) []Trace {
 }
 
 func usesOtherData(s *Scene, begun Trace) []Trace {
-	pod := s.etcdPod()
+	pod := s.data.Manifest
 	named, _ := etcddir.HostPaths(pod)
 	if s.dirs.At(named) == s.dirs.At(begun.Target) {
 		return nil

@@ -1,13 +1,13 @@
 package procedure
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
 
 	"coldplane/analyze"
-	"coldplane/analyze/etcddb"
 	"coldplane/analyze/etcddir"
 	"coldplane/analyze/logs"
 	"coldplane/analyze/logs/signature"
@@ -19,13 +19,14 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/model/change"
 	"coldplane/internal/model/config"
+	"coldplane/internal/model/etcddata"
 	"coldplane/internal/model/function"
 	"coldplane/internal/model/health"
 	"coldplane/report"
 )
 
 var sources = []analyze.Need{pki.Joined, pki.Files, pki.Store, objects.Any, quorum.Joined, function.OfCluster, health.OnNode, logs.OnNode,
-	staticpod.Manifests, staticpod.Parked, etcddir.OnNode, etcddb.OnNode, provenance.OfNode, change.OnNode, config.OnNode}
+	staticpod.Manifests, staticpod.Parked, etcddir.OnNode, etcddata.OnNode, provenance.OfNode, change.OnNode, config.OnNode}
 
 // A Scene is the evidence of one node, and of its cluster. What is missing is nil.
 type Scene struct {
@@ -37,7 +38,7 @@ type Scene struct {
 	manifests   *staticpod.Dir
 	parked      map[string]*staticpod.Pod
 	dirs        etcddir.Dirs
-	databases   etcddb.DBs
+	data        *etcddata.Account // always there
 	changes     []change.Change
 	config      config.Node
 	dated       bool // its files have the node's own times
@@ -64,7 +65,7 @@ func gather(c *analyze.Ctx) (scenes []*Scene, err error) {
 		functions: optional(function.OfCluster, c, nil)}
 	for _, n := range c.Set().Nodes {
 		s := &Scene{cluster: all, node: n, health: optional(health.OnNode, c, n), credentials: optional(pki.Files, c, n), logs: optional(logs.OnNode, c, n),
-			manifests: optional(staticpod.Manifests, c, n), parked: optional(staticpod.Parked, c, n), dirs: optional(etcddir.OnNode, c, n), databases: optional(etcddb.OnNode, c, n),
+			manifests: optional(staticpod.Manifests, c, n), parked: optional(staticpod.Parked, c, n), dirs: optional(etcddir.OnNode, c, n), data: cmp.Or(optional(etcddata.OnNode, c, n), &etcddata.Account{}),
 			changes: optional(change.OnNode, c, n), config: optional(config.OnNode, c, n)}
 		files, unknown := provenance.OfNode.Of(c, n)
 		s.dated = unknown == nil && files.Times == ""

@@ -3,7 +3,9 @@
 package runtimes
 
 import (
+	"bytes"
 	"cmp"
+	"path"
 	"slices"
 	"strings"
 
@@ -38,7 +40,7 @@ var OnNode = &analyze.Fact[*Runtime]{
 			r.Partial = true
 		}
 		if r != nil {
-			r.Dialed = strings.Contains(endpoint(c), r.Program)
+			r.Dialed = strings.Contains(Endpoint(c), r.Program)
 		}
 		return r, nil
 	},
@@ -61,7 +63,7 @@ func inUse(c *analyze.Ctx) *Runtime {
 		}
 	}
 	containerd, crio := &Runtime{Program: Containerd, Config: runtimeconf.Containerd(fs, "")}, &Runtime{Program: CRIO, Config: runtimeconf.CRIO(fs)}
-	if preferred := !containerd.installed() || strings.Contains(endpoint(c), CRIO); preferred && crio.installed() {
+	if preferred := !containerd.installed() || strings.Contains(Endpoint(c), CRIO); preferred && crio.installed() {
 		return crio
 	}
 	return containerd
@@ -83,7 +85,7 @@ var Idle = &analyze.Fact[[]string]{
 	Name: "runtimes.idle", Ambient: true,
 	Needs: []analyze.Need{cri.OnNode, kubelet.File, kubelet.CommandLine},
 	Compute: func(c *analyze.Ctx) (idle []string, _ error) {
-		answered, socket, anyUsed := "", endpoint(c), false
+		answered, socket, anyUsed := "", Endpoint(c), false
 		if view, err := cri.OnNode.Get(c); err == nil {
 			answered = view.Runtime
 		}
@@ -111,7 +113,26 @@ func onlyCRIOLogs(n *bundle.Node) bool {
 
 func (r *Runtime) installed() bool { return len(r.Files)+len(r.Service.UnitFiles()) > 0 }
 
-func endpoint(c *analyze.Ctx) string {
+// ForCrictl is the Endpoint, unless that is containerd's usual one, which crictl tries first, and /etc/crictl.yaml names no other.
+func ForCrictl(c *analyze.Ctx) string {
+	const usual = "/run/containerd/containerd.sock"
+	socket := strings.TrimPrefix(Endpoint(c), "unix://")
+	if !path.IsAbs(socket) || strings.Contains(socket, "$") {
+		return ""
+	}
+	var configured []byte
+	if f, err := c.Node().Stat("/etc/crictl.yaml"); err == nil {
+		configured, _ = f.Within(bundle.MaxFile)
+	}
+	other := bytes.Contains(configured, []byte(".sock")) && !bytes.Contains(configured, []byte(usual))
+	if strings.TrimPrefix(socket, "/var") == usual && !other {
+		return ""
+	}
+	return "unix://" + socket
+}
+
+// Endpoint is the socket that the kubelet is configured with, "" if that is not known.
+func Endpoint(c *analyze.Ctx) string {
 	flags, _ := kubelet.CommandLine.Get(c)
 	if f, ok := flags.Get("container-runtime-endpoint"); ok {
 		return f.Value

@@ -43,11 +43,12 @@ type Status struct {
 	Comparison *etcdstore.Comparison `json:"comparison,omitempty"`
 	Compared   []string              `json:"compared,omitempty"`
 	Apart      bool                  `json:"memberListsDiffer,omitempty"` // of the compared
+	Account    []Holding             `json:"account,omitempty"`
 }
 
 // StatusOf describes dbs, which are the Databases of eng.
 func StatusOf(ctx context.Context, eng *analyze.Engine, dbs []*etcddb.DB) (Status, error) {
-	out := Status{Databases: []Database{}}
+	out := Status{Databases: []Database{}, Account: holdingsOf(eng)}
 	for _, d := range dbs {
 		out.Databases = append(out.Databases, databaseOf(ctx, eng.Ctx(d.File.Node), d))
 	}

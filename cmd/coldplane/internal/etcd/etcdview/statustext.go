@@ -13,7 +13,7 @@ import (
 // A lineFunc writes an indented line with a label.
 type lineFunc func(name, format string, a ...any)
 
-// WriteText writes a block for each database, then the comparison.
+// WriteText writes a block for each database, then the comparison and the account.
 func (s Status) WriteText(w io.Writer) {
 	line := func(name, format string, a ...any) { plaintext.Row(w, "  "+name, fmt.Sprintf(format, a...)) }
 	for _, d := range s.Databases {
@@ -29,6 +29,9 @@ func (s Status) WriteText(w io.Writer) {
 	}
 	if s.Comparison != nil {
 		s.comparisonText(w, line)
+	}
+	if len(s.Account) > 0 {
+		holdingsText(w, s.Account)
 	}
 }
 
