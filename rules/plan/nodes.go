@@ -4,22 +4,21 @@ import (
 	"slices"
 	"strings"
 
-	"coldplane/analyze/drift"
-	"coldplane/analyze/host"
 	"coldplane/analyze/releases"
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/advice/shell"
+	"coldplane/internal/advice/upgradeflags"
 	"coldplane/internal/evidence/layout"
 )
 
 // A machine is a node as it is before the upgrade. Versions are zero when not known.
 type machine struct {
-	name                string
-	apiServer, kubelet  releases.Version
-	collected, cgroupV1 bool
-	patches             string // the directory for kubeadm's --patches
+	name               string
+	apiServer, kubelet releases.Version
+	collected          bool
+	flags              upgradeflags.Node
 }
 
 func names(all []*machine) (out []string) {
@@ -62,10 +61,7 @@ func (p *planner) nodes() {
 
 // machineOf describes a collected node, and adds it to the control plane if it has an API server.
 func (p *planner) machineOf(n *bundle.Node, objects running.Objects) *machine {
-	m := &machine{name: objectName(n.Name, objects), collected: true, patches: drift.PatchDir(n)}
-	if h, err := host.Machine.Get(p.e.Ctx(n)); err == nil {
-		m.cgroupV1 = h.CgroupV2 != nil && !*h.CgroupV2
-	}
+	m := &machine{name: objectName(n.Name, objects), collected: true, flags: upgradeflags.Of(p.e.Ctx(n))}
 	versions, _ := running.OnNode.Get(p.e.Ctx(n)) // nil has none
 	a := versions.Of(staticpod.APIServer)
 	if a == nil && layout.Of(n).HasServer() && !shell.IsAgent(n) { // a server brings all of Kubernetes in one version
@@ -77,6 +73,9 @@ func (p *planner) machineOf(n *bundle.Node, objects running.Objects) *machine {
 		}
 	}
 	if member := versions.Of(staticpod.Etcd); member != nil {
+		if !p.local {
+			p.member = n
+		}
 		if p.local = true; p.etcd.IsZero() || member.Less(p.etcd) {
 			p.etcd = member.Version
 		}

@@ -16,8 +16,10 @@ import (
 	"coldplane/analyze/kubeadm/render"
 	"coldplane/analyze/releases"
 	"coldplane/analyze/running"
+	"coldplane/bundle"
 	"coldplane/internal/advice/look"
 	"coldplane/internal/evidence/distro"
+	"coldplane/internal/model/etcddata"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 	"coldplane/rules/recipe"
@@ -88,6 +90,7 @@ type planner struct {
 	pkgs    packages
 	other   *distro.Distribution // nil for kubeadm
 	local   bool                 // a stacked etcd
+	member  *bundle.Node         // the first node with one
 	etcd    releases.Version     // its oldest member; zero when unknown
 }
 
@@ -105,7 +108,7 @@ func ids(fs []report.Finding, rule string) []string {
 // first is what to do before anything is touched.
 func (p *planner) first() {
 	add := func(text msg.Text, commands ...string) {
-		p.plan.First = append(p.plan.First, look.With(text, report.Step{Command: script(commands...)}))
+		p.plan.First = append(p.plan.First, look.With(text, report.Step{Command: p.script(commands...)}))
 	}
 	if p.plan.Incident != "" {
 		text := msg.Text("Resolve the incident first, then collect and audit again.")
@@ -122,15 +125,14 @@ func (p *planner) first() {
 		return
 	}
 	if p.local {
-		dir := kubeadm.DefaultDataDir
-		if p.cfg != nil && !p.cfg.External() {
-			dir = p.cfg.DataDir()
-		}
-		db := recipe.Quote(path.Join(dir, "before-upgrade.db"))
-		add(msg.Text("Take a snapshot of etcd on one healthy member and copy it off the node. This needs crictl, from the package cri-tools."), "etcdctl snapshot save "+db, "mv "+db+" /root/")
+		data, _ := etcddata.OnNode.Get(p.e.Ctx(p.member)) // always there
+		const file = "before-upgrade.db"
+		volume := data.Volume()
+		add(msg.Sprintf("Take a snapshot of etcd on %s and copy it off the node. This needs crictl, from the package cri-tools.", p.member.Name),
+			"etcdctl snapshot save "+recipe.Quote(path.Join(volume.Inside, file)), "mv "+recipe.Quote(path.Join(volume.Host, file))+" /root/")
 		add(msg.Text("Check that every etcd member is healthy and runs the same version. The upgrade restarts each member in turn, so all of them must be up."),
 			etcdHealthy, "etcdctl endpoint status --cluster -w table")
-		add(msg.Text("Check that /etc/kubernetes/tmp has space for kubeadm's copy of the etcd data directory. Remove old kubeadm-backup-* directories."), "df -h /etc/kubernetes && du -sh "+recipe.Quote(dir)+" /etc/kubernetes")
+		add(msg.Text("Check that /etc/kubernetes/tmp has space for kubeadm's copy of the etcd data directory. Remove old kubeadm-backup-* directories."), "df -h /etc/kubernetes && du -sh "+recipe.Quote(volume.Host)+" /etc/kubernetes")
 	}
 	add(msg.Text("Back up the certificates, kubeconfigs and manifests of every control-plane node to another machine."), "tar -C / -czf /root/etc-kubernetes.tgz etc/kubernetes")
 	add(msg.Text("Check that no certificate expires during the upgrade window."), "kubeadm certs check-expiration")
@@ -157,7 +159,7 @@ func (p *planner) stages() {
 		st := report.PlanStage{Version: l.title, Steps: []report.PlanStep{}}
 		if p.local && p.cfg != nil && !p.cfg.External() {
 			st.Etcd = render.EtcdTag(m, fmt.Sprintf("v1.%d.0", m), &p.cfg.ClusterConfiguration)
-			st.Steps, etcd = p.etcdFirst(etcd, st.Etcd)
+			st.Steps, etcd = p.etcdFirst(etcd, st.Etcd, max(m-1, p.from.Minor))
 		}
 		if p.other != nil {
 			st.Steps = p.otherSteps(m)
@@ -172,18 +174,35 @@ func (p *planner) stages() {
 }
 
 // etcdFirst brings etcd to a safe patch where a stage would take it to the next
-// minor from one below the floor. It returns the version after the stage.
-func (p *planner) etcdFirst(from releases.Version, tag string) (steps []report.PlanStep, after releases.Version) {
+// minor from one below the floor. installed is the minor version of kubeadm. It returns the version after the stage.
+func (p *planner) etcdFirst(from releases.Version, tag string, installed int) (steps []report.PlanStep, after releases.Version) {
 	to, ok := releases.Parse(tag)
 	if !ok || from.IsZero() {
 		return nil, to
 	}
 	if floor, advised, known := releases.EtcdFloor(from.Minor, to.Minor); known && from.Less(floor) {
 		for _, s := range recipe.EtcdPatch(advised, to) {
-			steps = append(steps, report.PlanStep{Text: p.e.Render(cmp.Or(s.Message, msg.Plain(s.Text))), Command: script(s.Command)})
+			steps = append(steps, p.onNodes(s, installed)...)
 		}
 	}
 	return steps, to
+}
+
+// onNodes gives a step that runs kubeadm upgrade to each node that it is for, with that node's flags.
+func (p *planner) onNodes(s report.Step, installed int) (steps []report.PlanStep) {
+	text := cmp.Or(s.Message, msg.Plain(s.Text))
+	if !strings.HasPrefix(s.Command, "kubeadm upgrade ") || len(p.control) == 0 {
+		return []report.PlanStep{{Text: p.e.Render(text), Command: p.script(s.Command)}}
+	}
+	nodes := p.control[1:]
+	if strings.HasPrefix(s.Command, "kubeadm upgrade apply") {
+		nodes = p.control[:1]
+	}
+	for _, m := range nodes {
+		flags, why := p.kubeadmFlags(m, installed)
+		steps = append(steps, report.PlanStep{Node: m.name, Text: p.e.Render(msg.Sentences(text, why)), Command: s.Command + flags})
+	}
+	return steps
 }
 
 // rewrites lists what kubeadm of the target writes differently.

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"coldplane/internal/advice/shell"
+	"coldplane/internal/model/runtimes"
 	"coldplane/rules/recipe"
 )
 
@@ -20,6 +21,17 @@ func script(commands ...string) string {
 	}
 	if strings.Contains(text, "wait_for ") {
 		text = defineWait + "\n" + text
+	}
+	return text
+}
+
+// script also points crictl at the kubelet's runtime, where it would find another.
+func (p *planner) script(commands ...string) string {
+	text := script(commands...)
+	if p.member != nil && strings.Contains(text, "crictl ") {
+		if socket := runtimes.ForCrictl(p.e.Ctx(p.member)); socket != "" {
+			return "export CONTAINER_RUNTIME_ENDPOINT=" + recipe.Quote(socket) + "\n" + text
+		}
 	}
 	return text
 }

@@ -46,7 +46,7 @@ type checklist struct {
 }
 
 func (c *checklist) add(node string, text msg.Text, commands ...string) {
-	c.steps = append(c.steps, report.PlanStep{Node: node, Text: c.e.Render(text), Command: script(commands...)})
+	c.steps = append(c.steps, report.PlanStep{Node: node, Text: c.e.Render(text), Command: c.script(commands...)})
 }
 
 // nodeSteps take every node to one minor: control plane first, one at a time.
@@ -84,7 +84,7 @@ func (c *checklist) controlPlane() {
 		members = waitFor(etcdHealthy)
 	}
 	for _, m := range c.control {
-		flag, why := c.kubeadmFlags(m)
+		flag, why := c.kubeadmFlags(m, c.minor)
 		switch kubeadm := c.install("kubeadm"); {
 		case c.done(m.apiServer):
 		case !applied:
@@ -108,7 +108,7 @@ func (c *checklist) worker(m *machine) {
 	if len(c.control) > 0 {
 		admin = c.control[0].name
 	}
-	flag, why := c.kubeadmFlags(m)
+	flag, why := c.kubeadmFlags(m, c.minor)
 	c.add(admin, msg.Sprintf("Drain the worker %s. Draining deletes the data in emptyDir volumes.", m.name), asAdmin, drain(m))
 	c.add(m.name, msg.Sentences(msg.Sprintf("Upgrade kubeadm, the kubelet and kubectl to 1.%d.", c.minor), why),
 		c.install("kubeadm"), "kubeadm upgrade node"+flag, c.install("kubelet", "kubectl"), restartKubelet)
@@ -133,24 +133,17 @@ func (c *checklist) install(names ...string) string {
 	return fmt.Sprintf("%s\n{ %s | grep -E '%s' || { echo 'STOP: install %s %s, then repeat this step' >&2; false; }; }", command, version, c.pattern(), names[0], c.packages)
 }
 
-// kubeadmFlags returns the flags that kubeadm upgrade needs on a node, and why.
-func (c *checklist) kubeadmFlags(m *machine) (flags string, why msg.Text) {
-	if flags, why = c.skipsVerification(m); m.patches != "" {
-		return " --patches " + m.patches + flags, msg.Sentences(why, msg.Text("The audit assumes that the patches are applied."))
+// kubeadmFlags returns the flags that kubeadm upgrade of a minor version needs on a node, and why.
+// A node that was not collected is taken to have the cgroups of those that were.
+func (p *planner) kubeadmFlags(m *machine, minor int) (flags string, why msg.Text) {
+	n := m.flags
+	if n.Refused(minor) {
+		why = msg.Text("The host uses cgroup v1, which kubeadm's SystemVerification rejects.")
+	} else if !m.collected && slices.ContainsFunc(slices.Concat(p.control, p.workers), func(o *machine) bool { return o.flags.Refused(minor) }) {
+		n.CgroupV1, why = true, msg.Text("kubeadm's SystemVerification rejects cgroup v1, which other nodes use. Omit the flag if this host has cgroup v2.")
 	}
-	return flags, why
-}
-
-// skipsVerification returns the flag without which kubeadm refuses a host with cgroup v1, whatever the kubelet's
-// setting (CHANGELOG-1.35). A node that was not collected is taken to be like those that were.
-func (c *checklist) skipsVerification(m *machine) (flag string, why msg.Text) {
-	const skip = " --ignore-preflight-errors=SystemVerification"
-	switch {
-	case c.minor < 35:
-	case m.cgroupV1:
-		return skip, msg.Text("The host uses cgroup v1, which kubeadm's SystemVerification rejects.")
-	case !m.collected && slices.ContainsFunc(slices.Concat(c.control, c.workers), func(o *machine) bool { return o.cgroupV1 }):
-		return skip, msg.Text("kubeadm's SystemVerification rejects cgroup v1, which other nodes use. Omit the flag if this host has cgroup v2.")
+	if n.Patches != "" {
+		why = msg.Sentences(why, msg.Text("The audit assumes that the patches are applied."))
 	}
-	return "", ""
+	return n.For(minor), why
 }

@@ -3,10 +3,12 @@ package upg
 import (
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"coldplane/analyze"
 	"coldplane/analyze/drift"
+	"coldplane/analyze/etcddir"
 	"coldplane/analyze/flagfiles"
 	"coldplane/analyze/kubeadm"
 	"coldplane/analyze/kubeadm/render"
@@ -39,11 +41,18 @@ func newValues(p *analyze.Pass, n *bundle.Node, minor int) {
 		}
 		newFlags(p, n, c, pod, minor)
 		for _, e := range c.Configured {
-			if ofFlags := e.Kind == render.FlagChange || e.Kind == render.ProbeChange; !ofFlags && !drift.HarmlessMount(pod, e) && !elsewhere(p, c.Name, e) {
+			if ofFlags := e.Kind == render.FlagChange || e.Kind == render.ProbeChange; !ofFlags && !drift.HarmlessMount(pod, e) && !(strings.HasSuffix(e.Item, " etcd-data") && keepsDataDir(c, pod)) && !elsewhere(p, c.Name, e) {
 				unproven(p, n, running.InKubeadm, msg.Plain(c.Name+" "+e.Item))
 			}
 		}
 	}
+}
+
+// keepsDataDir reports that etcd stays on its directory of the host, whatever that is called in the container.
+func keepsDataDir(c *drift.Component, after *staticpod.Pod) bool {
+	now, _ := etcddir.HostPaths(c.Pod)
+	next, _ := etcddir.HostPaths(after)
+	return now != "" && now == next
 }
 
 // elsewhere reports that a component has on another node what an edit gives it.
@@ -63,6 +72,9 @@ func newFlags(p *analyze.Pass, n *bundle.Node, c *drift.Component, after *static
 		patched := slices.Contains(c.UntriedFlags, t.Name)
 		configured := slices.ContainsFunc(c.Configured, func(e render.Change) bool { return e.Item == "--"+t.Name })
 		if t.Kind != running.FlagToken || !patched && !configured || inUse(live, t) || hasRefusedPart(written, t, minor) {
+			continue
+		}
+		if t.Name == "data-dir" && keepsDataDir(c, after) {
 			continue
 		}
 		source := msg.Plain(running.InKubeadm)

@@ -16,10 +16,11 @@ import (
 	"coldplane/analyze"
 	"coldplane/analyze/kubeadm"
 	"coldplane/analyze/kubeconfig"
-	"coldplane/analyze/kubelet"
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/model/patchdir"
+	"coldplane/internal/model/runtimes"
 )
 
 // A Node is a control plane node, whose files imply kubeadm's configuration.
@@ -31,10 +32,17 @@ type Node struct {
 	manifests *staticpod.Dir
 }
 
-// Nodes are the nodes that have a control plane manifest.
+// Nodes are the nodes that have a control plane manifest, also one that was moved away.
 func Nodes(e *analyze.Engine) (out []Node) {
 	for _, n := range e.Set().Nodes {
-		if d, err := staticpod.Manifests.Get(e.Ctx(n)); err == nil && d.ControlPlane() {
+		d, err := staticpod.Manifests.Get(e.Ctx(n))
+		if err != nil {
+			continue
+		}
+		if parked, _ := staticpod.Parked.Get(e.Ctx(n)); !d.ControlPlane() {
+			d = d.With(parked)
+		}
+		if d.ControlPlane() {
 			out = append(out, Node{n.Name, n, e, e.Ctx(n), d})
 		}
 	}
@@ -81,19 +89,6 @@ func (n Node) endpoint(controlPlaneEndpoint string) (address, port string) {
 
 func nodeAddress(host string) bool { return net.ParseIP(host).IsGlobalUnicast() }
 
-// criSocket is the runtime that the kubelet uses. kubeadm does not choose between two.
-func (n Node) criSocket() string {
-	if flags, err := kubelet.CommandLine.Get(n.ctx); err == nil {
-		if f, ok := flags.Get("container-runtime-endpoint"); ok {
-			return f.Value
-		}
-	}
-	if cfg, err := kubelet.File.Get(n.ctx); err == nil {
-		return cfg.ContainerRuntimeEndpoint
-	}
-	return ""
-}
-
 // version is the Kubernetes version of the node's control plane, "" if no image names one.
 func (n Node) version() string {
 	for _, c := range []string{staticpod.APIServer, staticpod.ControllerManager, staticpod.Scheduler} {
@@ -116,11 +111,15 @@ func (n Node) InitConfiguration(cluster map[string]any) map[string]any {
 	if p, err := strconv.Atoi(port); err == nil {
 		endpoint["bindPort"] = p
 	}
-	return map[string]any{
+	out := map[string]any{
 		"apiVersion": cluster["apiVersion"], "kind": "InitConfiguration",
 		"localAPIEndpoint": endpoint,
-		"nodeRegistration": filled("name", n.Name, "criSocket", n.criSocket()),
+		"nodeRegistration": filled("name", n.Name, "criSocket", runtimes.Endpoint(n.ctx)),
 	}
+	if dir := patchdir.Of(n.files).Path; dir != "" {
+		out["patches"] = filled("directory", dir)
+	}
+	return out
 }
 
 // rebuilt is a ClusterConfiguration with what certificates and kubeconfigs depend on. It has no
