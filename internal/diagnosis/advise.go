@@ -32,6 +32,9 @@ func (d *Diagnosis) advise() {
 		}
 	}
 	each(func(f *report.Finding) { f.Fix = d.steps(append([]report.Finding{*f}, absorbed[f.ID]...)) })
+	if r.Verdict.Claim == report.ClaimNotFound {
+		caution.WithoutCause(r)
+	}
 	if root := r.HeadlineFinding(); root != nil {
 		if r.Verdict.Control == report.PlaneDown && apiServersDown(r) {
 			root.Fix = look.WithoutAPIFirst(root.Fix)

@@ -39,6 +39,17 @@ func Settle(r *report.Report) {
 	}
 }
 
+// WithoutCause takes out of a report that has found no root cause all advice to remove a member or to replace data.
+func WithoutCause(r *report.Report) {
+	keep := report.Step{Text: "Leave etcd's members and data as they are until the cause is known."}
+	for i := range r.Findings {
+		f := &r.Findings[i]
+		if first := slices.IndexFunc(f.Fix, func(s report.Step) bool { return s.Hazard|s.Guards != 0 }); first >= 0 { // the later steps build on it
+			f.Fix = append(f.Fix[:first:first], keep)
+		}
+	}
+}
+
 // The steps of findings that a recovery plan fixes, and of those that it may change.
 var (
 	FixedByPlan = report.Step{Text: "Follow the recovery plan. This finding needs no other change."}

@@ -2,6 +2,7 @@ package recovery
 
 import (
 	"coldplane/analyze/quorum"
+	"coldplane/internal/model/etcddata"
 	"coldplane/report"
 )
 
@@ -121,10 +122,17 @@ type (
 	// starts etcd again, and resume the rest.
 	stop   struct{ node *node }
 	resume struct{ node *node }
-	// useData starts etcd on another data directory.
+	// useData starts etcd on the data of a directory. It does not wait, because the members need each other.
 	useData struct {
+		node    *node
+		from    *etcddata.Dir
+		to      string // the directory to mount; if it is another, the data is copied there
+		retired []*etcddata.Dir
+	}
+	// retire renames the data of directories that etcd does not use, so that nothing starts on it.
+	retire struct {
 		node *node
-		dir  string
+		dirs []*etcddata.Dir
 	}
 	// unpack prepares restore, and changes nothing that is in use.
 	unpack struct {
@@ -185,11 +193,10 @@ type peer struct {
 
 // changesEtcd reports whether an action changes etcd's data or members.
 func changesEtcd(a action) bool {
-	switch a := a.(type) {
-	case defragment, promote, setPeerURL, removeMember, useData, mountData, copyMember, restore, useStaged, startAgain, restoreOwn, rescue, forceNew, rejoin:
+	switch a.(type) {
+	case defragment, promote, setPeerURL, removeMember, useData, mountData, retire, restore, useStaged, startAgain, restoreOwn, rescue, forceNew, rejoin:
 		return true
-	case placeManifest:
-		return a.dir != ""
+
 	}
 	return false
 }

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"coldplane/analyze/etcddb"
+	"coldplane/analyze/etcdstore"
 	"coldplane/internal/advice/shell"
 	"coldplane/internal/evidence/layout"
 	"coldplane/internal/evidence/planfiles"
@@ -22,7 +22,8 @@ type backup struct {
 	sealed     bool // it ends in a checksum; a copy of a database file does not
 	verified   bool // the checksum is known to match
 	compressed bool
-	report     string // the file with the report of the rescue that writes it, as a shell word
+	store      *etcdstore.Store // nil if its content is not in the evidence
+	report     string           // the file with the report of the rescue that writes it, as a shell word
 }
 
 // sameRound is how far apart the servers of k3s and RKE2 may finish one scheduled snapshot.
@@ -34,12 +35,12 @@ func (c *cluster) backups() (all []backup) {
 		if n.files == nil || c.Kubeadm && n.etcdFile() == "" || c.isAgent(n) {
 			continue
 		}
-		for _, b := range known(etcddb.Restorables.Get(c.engine.Ctx(n.files))) {
+		for _, b := range n.data.Snapshots {
 			setAside := c.Rancher() && strings.HasPrefix(b.Path, c.at(n).EtcdDir+"/")
 			// A plan's drafts are younger than their data, and a rescued one needs the review that its plan has.
 			draft := planfiles.Of(b.Path) != "" && slices.Contains([]string{planfiles.Rescued, planfiles.Decompressed}, path.Base(b.Path))
 			if !setAside && !draft && (!b.Compressed || decompressors[path.Ext(b.Path)] != "") {
-				all = append(all, backup{node: n, path: b.Path, time: b.ModTime, sealed: b.Sealed, verified: b.Verified, compressed: b.Compressed})
+				all = append(all, backup{node: n, path: b.Path, time: b.ModTime, sealed: b.Sealed, verified: b.Verified, compressed: b.Compressed, store: b.Store})
 			}
 		}
 	}
@@ -92,17 +93,4 @@ func (a decompress) command() string {
 
 func (s *script) decompress(a decompress) bool {
 	return s.add(a.node, msg.Text("Decompress the snapshot."), exists(a.to), s.mkdir(a.node), a.command())
-}
-
-// membersIn is how many members the cluster of a backup had, 0 if the backup is not in the evidence.
-func (c *cluster) membersIn(b backup) int {
-	if b.node == nil {
-		return 0
-	}
-	for _, db := range known(etcddb.Backups.Get(c.engine.Ctx(b.node.files))) {
-		if db.Store != nil && cmp.Or(db.File.Compressed(), db.File.Origin) == b.path {
-			return len(db.Store.Members)
-		}
-	}
-	return 0
 }

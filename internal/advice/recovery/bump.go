@@ -1,7 +1,6 @@
 package recovery
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -16,10 +15,8 @@ import (
 // bumpFor returns the value of --bump-revision for a backup, as a shell word.
 func (c *cluster) bumpFor(b backup) string {
 	var own, highest int64
-	for _, db := range c.readDatabases(b.node) {
-		if cmp.Or(db.File.Compressed(), db.File.Origin) == b.path {
-			own = db.Store.Current()
-		}
+	if b.store != nil {
+		own = b.store.Current()
 	}
 	for _, n := range c.filter(func(n *node) bool { return n.files != nil }) {
 		highest = max(highest, c.highestRevision(n))

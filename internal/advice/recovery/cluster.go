@@ -20,6 +20,7 @@ import (
 	"coldplane/internal/advice/shell"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/defect"
+	"coldplane/internal/model/etcddata"
 	"coldplane/internal/model/health"
 	"coldplane/internal/model/procedure"
 	"coldplane/internal/model/unreachable"
@@ -47,6 +48,7 @@ type node struct {
 	pods    *staticpod.Dir       // never nil
 	service *etcdservice.Service // nil unless systemd runs its etcd
 	dirs    etcddir.Dirs
+	data    etcddata.Account
 	store   *etcdstore.Store // the database in use; nil when it was not read
 	health  *health.Node
 	member  *quorum.Member      // in cluster.etcd; nil when it has none
@@ -82,6 +84,7 @@ func gather(e *analyze.Engine, platform shell.Platform, r *report.Report) *clust
 		ctx := e.Ctx(in)
 		n := c.node(in.Name)
 		n.files, n.dirs, n.health = in, known(etcddir.OnNode.Get(ctx)), known(health.OnNode.Get(ctx))
+		n.data = *cmp.Or(known(etcddata.OnNode.Get(ctx)), &n.data)
 		n.earlier = known(procedure.OpenPlan.Get(e.Ctx(nil)))[in]
 		if d := known(staticpod.Manifests.Get(ctx)); d != nil && !d.Mirrored {
 			n.pods = d

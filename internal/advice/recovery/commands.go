@@ -13,8 +13,9 @@ import (
 
 // A usage is what some steps take from the node that they run on.
 type usage struct {
-	calls []string // programs, builtins and functions that they do not define
-	paths []string // absolute ones among the arguments
+	calls  []string // programs, builtins and functions that they do not define
+	starts []string // units that they start or restart
+	paths  []string // absolute ones among the arguments
 }
 
 // launchers run the first of their arguments that is no option.
@@ -43,6 +44,11 @@ func usageOf(steps []report.Step) (u usage, ok bool) {
 }
 
 func (u *usage) add(args []*syntax.Word, defined []string) {
+	if len(args) > 2 && args[0].Lit() == "systemctl" && strings.HasSuffix(args[1].Lit(), "start") {
+		for _, unit := range args[2:] {
+			u.starts = append(u.starts, unit.Lit())
+		}
+	}
 	isProgram := true
 	for i, w := range args {
 		name := w.Lit()

@@ -1,6 +1,7 @@
 package recovery
 
 import (
+	"cmp"
 	"path"
 	"regexp"
 	"slices"
@@ -48,6 +49,7 @@ func newEdit(text string, changes ...report.Change) (e *edit, ok bool) {
 
 func (e *edit) apply(c report.Change) bool {
 	if c.Op == report.ReplaceText {
+		defer func(flag string) { e.shows = cmp.Or(flag, e.shows) }(e.shows) // only a flag shows in the arguments of the process
 		return c.Line > 0 && c.Line <= len(e.lines) && c.Old != "" && strings.Contains(e.lines[c.Line-1], c.Old) && e.replace(c.Line-1, c.Old, c.Value)
 	}
 	if redact.SecretFlag("--"+c.Flag) && !path.IsAbs(c.Value) {

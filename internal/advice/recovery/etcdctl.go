@@ -12,6 +12,7 @@ import (
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/health"
 	"coldplane/internal/text/msg"
+	"coldplane/report"
 )
 
 // A client is how etcdctl reaches one member.
@@ -75,6 +76,9 @@ func listens(n *node) string {
 
 // ask adds a step whose command or check uses etcdctl against a member.
 func (s *script) ask(member *node, text msg.Text, c check, commands ...string) bool {
+	if c == etcdHealthy && s.plan.stalledBy != nil {
+		c = etcdAnswers
+	}
 	if c == etcdAnswers && member.is(component.Etcd, health.Down) && !s.mayHaveQuorum(member) {
 		c, ok := listening(member)
 		return ok && s.add(member, text, c, commands...)
@@ -146,24 +150,13 @@ func (s *script) saveSnapshot(a saveSnapshot) bool {
 
 // mounted is a directory of the host that a member's container can write to, as each sees it.
 func (c *cluster) mounted(n *node) (inside, host string) {
-	pod := n.pod(component.Etcd)
-	if pod == nil {
-		dir := c.EtcdDir
-		if c.config != nil {
-			dir = c.config.DataDir()
-		}
-		return dir, dir
+	if n.data.Manifest != nil {
+		return n.data.Volume().Inside, n.data.Volume().Host
 	}
-	candidates := []string{n.etcdSetting("data-dir")}
-	for _, m := range pod.Spec.Containers[pod.Main()].VolumeMounts {
-		candidates = append(candidates, m.MountPath)
+	if c.config != nil {
+		return c.config.DataDir(), c.config.DataDir()
 	}
-	for _, dir := range candidates {
-		if m := pod.Resolve(pod.Main(), dir); m.Kind == staticpod.Host && !m.ReadOnly {
-			return dir, m.HostPath
-		}
-	}
-	return "", ""
+	return c.EtcdDir, c.EtcdDir
 }
 
 // tcpPath is the first of some URLs as bash names it below /dev/tcp.
@@ -185,8 +178,10 @@ func (s *script) confirmGone(a confirmGone) bool {
 		}
 		addresses, labels = append(addresses, shell.Quote(address)), append(labels, cmp.Or(m.Name, path.Dir(address)))
 	}
-	return s.add(a.node, msg.Sprintf("Make sure that etcd is permanently gone on %s. If it can be started there, do that instead of this plan. "+
+	s.add(a.node, msg.Sprintf("Make sure that etcd is permanently gone on %s. If it can be started there, do that instead of this plan. "+
 		"If it runs there and only this node is cut off, this plan splits the cluster.", join(labels)),
 		check{command: "silent " + strings.Join(addresses, " && silent ") + " && echo gone", expect: "gone"},
 		`silent() { [[ $(timeout 3 bash -c 'echo tried; echo open 3<"/dev/tcp/$0"' "$1" 2>/dev/null) == tried ]]; }`)
+	s.steps[len(s.steps)-1].Confirm = &report.Confirmation{Gone: labels}
+	return true
 }

@@ -2,6 +2,7 @@ package recovery
 
 import (
 	"coldplane/internal/advice/caution"
+	"coldplane/internal/model/component"
 	"coldplane/report"
 )
 
@@ -24,6 +25,10 @@ func hazardsOf(a action) (s report.Step) {
 		s.Guards = report.ReplacesMember
 	case unpack: // it verifies the backup
 		s.Guards = report.RestoresBackup
+	case await: // a healthy member has quorum
+		if a.component == component.Etcd {
+			s.Guards = report.ReplacesMember
+		}
 	case removeMember:
 		s.Hazard = report.RemovesMember
 	case rejoin:

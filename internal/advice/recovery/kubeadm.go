@@ -8,10 +8,13 @@ import (
 	"strconv"
 	"strings"
 
+	"coldplane/analyze/releases"
 	"coldplane/analyze/staticpod"
 	"coldplane/internal/advice/shell"
+	"coldplane/internal/advice/upgradeflags"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/health"
+	"coldplane/internal/model/patchdir"
 	"coldplane/internal/model/podfiles"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -27,6 +30,10 @@ func (s kubeadmScript) render(a action) bool {
 	case moveAside:
 		return s.add(a.node, msg.Sprintf("Move %s out of the manifest directory. The kubelet reads every file there, whatever its name.", path.Base(a.file)),
 			exists(s.work+"/"+path.Base(a.file)), s.mkdir(a.node), "mv --backup=numbered "+shell.Quote(a.file)+" "+s.work+"/", restartKubelet)
+	case placeManifests:
+		return s.placeManifests(a)
+	case confirmFault:
+		return s.confirmFault(a)
 	case writeManifest:
 		return s.writeManifest(a)
 	case writeKubeletConfig:
@@ -41,9 +48,9 @@ func (s kubeadmScript) render(a action) bool {
 		return s.storeConfig(a)
 	case upgradeNode:
 		return s.serves(a.node, component.APIServer, msg.Sprintf("Upgrade the control plane of this node. Install kubeadm %s first, or the command fails.", a.version),
-			`test "$(kubeadm version -o short)" = `+shell.Quote(a.version), s.mkdir(a.node), "cp -a "+shell.Quote(s.manifests(a.node))+" "+s.work+"/", "kubeadm upgrade node")
+			`test "$(kubeadm version -o short)" = `+shell.Quote(a.version), s.mkdir(a.node), "cp -a "+shell.Quote(s.manifests(a.node))+" "+s.work+"/", "kubeadm upgrade node"+s.upgradeFlags(a.node, a.version))
 	}
-	return s.renderNeeds(a) || s.renderCredentials(a) || s.renderEtcd(a) || s.renderRescue(a) || s.renderProcedures(a) || s.renderRestore(a) || s.renderAddOns(a) || s.renderAPI(a)
+	return s.renderNeeds(a) || s.renderCredentials(a) || s.renderEtcd(a) || s.renderRescue(a) || s.renderProcedures(a) || s.renderRepair(a) || s.renderAddOns(a) || s.renderAPI(a)
 }
 
 // restartKubelet also makes it forget the back-off of crashing containers.
@@ -124,6 +131,9 @@ func (s kubeadmScript) probe(n *node, c report.ComponentName) check {
 	case component.ControllerManager:
 		return local("10257")
 	case component.APIServer:
+		if s.plan.stalledBy != nil { // it cannot become ready
+			return exists(path.Join(s.manifests(n), staticpod.APIServer+".yaml"))
+		}
 		server := "" // the kubeconfig may name a load balancer, or a virtual IP that needs this API server
 		if len(s.controlPlanes()) > 1 || len(podfiles.Users(n.pods, kubeconfigs...)) > 0 {
 			server = ownServer(n)
@@ -196,7 +206,13 @@ func (s kubeadmScript) restart(a restart) bool {
 	if len(a.components) > 0 && !slices.Contains(a.components, checked) {
 		checked = a.components[0]
 	}
-	names, commands := strs(a.components), []string{s.listContainers(a.components...)}
+	names, commands := s.restarting(a)
+	return len(names) == 0 || s.serves(a.node, checked, msg.Sprintf("Restart %s.", msg.List(names, 0)), commands...)
+}
+
+// restarting returns the pods of a restart, and its commands.
+func (s kubeadmScript) restarting(a restart) (names, commands []string) {
+	names, commands = strs(a.components), []string{s.listContainers(a.components...)}
 	for _, pod := range podfiles.Users(a.node.pods, a.changed...) { // they read their kubeconfig only once
 		selector := " --label " + shell.Quote("io.kubernetes.pod.namespace="+cmp.Or(pod.Namespace, "default"))
 		if suffix := s.podSuffix(a.node); suffix != "" {
@@ -208,7 +224,7 @@ func (s kubeadmScript) restart(a restart) bool {
 		}
 		names, commands = append(names, pod.Name), append(commands, "more=$(crictl ps -q"+selector+")", `ids="$ids $more"`)
 	}
-	return len(names) == 0 || s.serves(a.node, checked, msg.Sprintf("Restart %s.", msg.List(names, 0)), stopContainers(commands...)...)
+	return names, stopContainers(commands...)
 }
 
 // configFile is the ClusterConfiguration for kubeadm's --config, which works without an API server.
@@ -254,7 +270,11 @@ func (s kubeadmScript) storeConfig(a storeConfig) bool {
 	}
 	file, write := s.configFile(a.node, a.options())
 	before := s.kept("kubeadm-config.before.yaml") // an earlier step may have saved it
-	return s.add(a.node, msg.Text("Make the same change in the kubeadm-config ConfigMap, or the next upgrade undoes it."), c,
+	text := msg.Text("Make the same change in the kubeadm-config ConfigMap, or the next upgrade undoes it.")
+	if a.dataDir != "" {
+		text = msg.Sprintf("Set etcd.local.dataDir to %s in the kubeadm-config ConfigMap, so that the next upgrade keeps it.", a.dataDir)
+	}
+	return s.add(a.node, text, c,
 		append(write, "{ test -s "+before+" || "+get+"yaml > "+before+"; }", "kubeadm init phase upload-config kubeadm --config "+file)...)
 }
 
@@ -281,26 +301,39 @@ const kubeletConfigFile = "/var/lib/kubelet/config.yaml"
 func (s kubeadmScript) writeKubeletConfig(a writeKubeletConfig) bool {
 	n := a.node
 	if a.defaults {
-		_, commands := s.configFile(n, "")
-		commands = append(commands, "test ! -s "+kubeletConfigFile)
-		commands = append(commands, s.staged("kubelet-start", nil, kubeletConfigFile)...)
-		return s.serves(n, component.APIServer, msg.Text("Start the kubelet with kubeadm's default configuration, so that the API server comes back."), append(commands, restartKubelet)...)
+		return s.serves(n, component.APIServer, msg.Text("Start the kubelet with kubeadm's default configuration, so that the API server comes back."), append(s.defaultKubeletConfig(n), restartKubelet)...)
 	}
 	return s.add(n, msg.Text("Write the kubelet's configuration from the kubelet-config ConfigMap and restart the kubelet."), s.kubeletHealthy(n),
-		"touch "+kubeletConfigFile, "kubeadm upgrade node phase kubelet-config", restartKubelet)
+		"touch "+kubeletConfigFile, "kubeadm upgrade node phase kubelet-config"+s.upgradeFlags(n, ""), restartKubelet)
+}
+
+// defaultKubeletConfig also writes the kubelet's other files from kubeadm, where they are lost.
+func (s kubeadmScript) defaultKubeletConfig(n *node) []string {
+	_, commands := s.configFile(n, "")
+	var given []string
+	for _, patch := range patchdir.Of(n.files).Files {
+		given = append(given, patch.Origin)
+	}
+	install := `for f in "$d"` + path.Dir(kubeletConfigFile) + `/*; do test -s "${f#"$d"}" || install -D -m 644 "$f" "${f#"$d"}" || exit; done`
+	return slices.Concat(commands, []string{"test ! -s " + kubeletConfigFile}, s.staged("kubelet-start", given, install))
+}
+
+// upgradeFlags are those of kubeadm upgrade on a node. Without a version they are for a phase, which makes no preflight checks.
+func (s kubeadmScript) upgradeFlags(n *node, version string) string {
+	if n.files == nil {
+		return ""
+	}
+	v, _ := releases.Parse(version)
+	return upgradeflags.Of(s.engine.Ctx(n.files)).For(v.Minor)
 }
 
 // staged runs a phase of kubeadm init with a scratch directory as its root, so that it neither
-// sees nor changes the node's files, and then copies the results into place. The directory
+// sees nor changes the node's files, and then installs the results from "$d". The directory
 // may hold a CA's key, and is removed whether the phase works or not.
-func (s kubeadmScript) staged(phase string, given []string, results ...string) []string {
+func (s kubeadmScript) staged(phase string, given []string, install string) []string {
 	commands := []string{`(d=$(mktemp -d)`, `trap 'rm -r "$d"' EXIT`, "cp " + s.kept("kubeadm.yaml") + ` "$d"`}
 	if len(given) > 0 {
 		commands = append(commands, "cp --parents "+quoted(given)+` "$d"`)
 	}
-	install := "cp"
-	for _, file := range results {
-		install += ` "$d"` + shell.Quote(file)
-	}
-	return append(commands, "kubeadm init phase "+phase+` --rootfs "$d" --config /kubeadm.yaml`, install+" "+shell.Quote(path.Dir(results[0])+"/")+")")
+	return append(commands, "kubeadm init phase "+phase+` --rootfs "$d" --config /kubeadm.yaml`, install+")")
 }

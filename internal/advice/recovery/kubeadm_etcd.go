@@ -11,6 +11,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/advice/shell"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/etcddata"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
@@ -24,6 +25,8 @@ func (s kubeadmScript) renderEtcd(a action) bool {
 		return s.resume(a.node)
 	case useData:
 		return s.useData(a)
+	case retire:
+		return s.retire(a)
 	case unpack:
 		return s.unpack(a)
 	case restore:
@@ -94,12 +97,56 @@ func set(flag, value string) report.Change {
 }
 
 func (s kubeadmScript) useData(a useData) bool {
-	changes, ok := moveTo(a.node, a.dir)
-	before := []string{"test -s " + shell.Quote(a.dir+"/member/snap/db"), s.stopped(a.node)}
-	if _, old := s.mounted(a.node); old != a.dir && a.node.dirs.At(old) != nil {
-		before = append(before, s.setAside(old))
+	n, member := a.node, path.Join(a.to, "member")
+	var changes []report.Change
+	if n.dataDir() != a.to {
+		var ok bool
+		if changes, ok = moveTo(n, a.to); !ok {
+			return false
+		}
 	}
-	return ok && s.startEtcd(a.node, msg.Sprintf("Mount %s into the etcd pod and start etcd on it. The data in the old directory is renamed, so that nothing starts on it.", a.dir), changes, before...)
+	text := msg.Sprintf("Mount %s into the etcd pod and start etcd on it.", a.to)
+	commands := []string{"test -s " + shell.Quote(a.from.DB.Origin), s.stopped(n)}
+	s.on(n).reads = append(s.on(n).reads, a.from.DB.Origin)
+	if from := a.from.MemberDir(); from != member {
+		text = msg.Sprintf("Copy %s to %s and start etcd on it.", from, member)
+		s.require(n, s.hasRoom(n, a.to, 2*a.from.Bytes()))
+		commands = append(commands, "mkdir -p -m 700 "+shell.Quote(a.to), s.setAside(a.to), "cp -aT "+shell.Quote(from)+" "+shell.Quote(member))
+	}
+	if len(a.retired) > 0 {
+		text = msg.Sentences(text, retireText(a.retired))
+	}
+	for _, d := range a.retired {
+		if d.MemberDir() != member {
+			commands = append(commands, s.moveData(d.MemberDir()))
+		}
+	}
+	e, ok := s.editEtcd(n, changes)
+	return ok && s.add(n, text, exists(s.etcdTarget(n)), append(commands, s.launchEtcd(n, e)...)...) && s.show(n, n.etcdFile(), e)
+}
+
+func retireText(dirs []*etcddata.Dir) msg.Text {
+	var paths []string
+	for _, d := range dirs {
+		paths = append(paths, d.Path)
+	}
+	return msg.Sprintf("Rename the data in %s, so that nothing starts on it.", msg.List(paths, 0))
+}
+
+func (s kubeadmScript) retire(a retire) bool {
+	var commands, moved []string
+	for _, d := range a.dirs {
+		commands, moved = append(commands, s.moveData(d.MemberDir())), append(moved, "ls -d "+shell.Quote(s.stamp.Aside(d.MemberDir())))
+	}
+	return s.add(a.node, retireText(a.dirs), holds(moved, "renamed", 0), commands...)
+}
+
+// hasRoom is the precondition that the file system of a directory, which need not exist yet, has some bytes free.
+func (s kubeadmScript) hasRoom(n *node, dir string, bytes int64) string {
+	for path.Dir(dir) != dir && !n.files.HasDir(dir) {
+		dir = path.Dir(dir)
+	}
+	return room(dir, bytes)
 }
 
 func (s kubeadmScript) useStaged(a useStaged) bool {
@@ -122,17 +169,16 @@ func (s kubeadmScript) unpack(a unpack) bool {
 	if !ok || dir == "" {
 		return false
 	}
-	major, minor, patch, versioned := quorum.ParseVersion(s.etcdVersion(n))
+	major, minor, _, versioned := quorum.ParseVersion(s.etcdVersion(n))
 	if !versioned || major != 3 {
 		return false
 	}
-	program, options := "coldplane", "" // not every image has etcdutl, and only containerd can run one beside the kubelet
+	program := "coldplane" // not every image has etcdutl, and only containerd can run one beside the kubelet
 	if minor > newestEtcd {
 		program = "etcdutl"
 	}
-	if minor > 5 || minor == 5 && patch >= 10 || minor == 4 && patch >= 27 { // clients must not take the old revisions for those in their caches
-		options = " --bump-revision " + s.bumpFor(a.backup) + " --mark-compacted"
-	}
+	// Clients must not take the old revisions for those in their caches. Any etcd serves a bumped restore.
+	options := " --bump-revision " + s.bumpFor(a.backup) + " --mark-compacted"
 	if !a.backup.sealed {
 		options += " --skip-hash-check"
 	}
@@ -203,9 +249,6 @@ func (s kubeadmScript) rejoin(a rejoin) bool {
 	dir, move := s.home(n)
 	own := a.peers[len(a.peers)-1]
 	changes := []report.Change{set("initial-cluster", initialCluster(a.peers)), set("initial-cluster-state", "existing")}
-	if _, forced := n.etcdFlag("force-new-cluster"); forced {
-		changes = append(changes, report.Change{Op: report.RemoveFlag, Flag: "force-new-cluster"})
-	}
 	aside := []string{s.stopped(n)}
 	if dir != "" {
 		aside = append(aside, s.setAside(dir))
@@ -220,6 +263,11 @@ func (s kubeadmScript) rejoin(a rejoin) bool {
 	}
 	if dir == "" {
 		return false
+	}
+	for _, d := range n.data.Stranded { // the plan has chosen the data of the other members
+		if d.Path != dir && d.Path != n.dataDir() {
+			aside = append(aside, s.moveData(d.MemberDir()))
+		}
 	}
 	empty := "test ! -e " + shell.Quote(dir+"/member")
 	if !n.isBare() {

@@ -12,6 +12,7 @@ import (
 const (
 	kubeDir    = "/etc/kubernetes/"
 	pkiDir     = kubeDir + "pki/"
+	sslDir     = kubeDir + "ssl/" // kubespray's, to which pkiDir is a link
 	kubeletPKI = "/var/lib/kubelet/pki"
 )
 
@@ -49,11 +50,7 @@ func (s kubeadmScript) renderCredentials(a action) bool {
 	case reissue:
 		return s.reissue(a)
 	case reissueKubelet:
-		config, commands := s.saveCredentials(a.node, "")
-		return s.add(a.node, msg.Text("Back up the credentials, issue a new kubelet.conf and restart the kubelet."), s.kubeletHealthy(a.node), append(commands,
-			"kubeadm init phase kubeconfig kubelet --config "+config+" --kubeconfig-dir "+s.kept("new"),
-			"find "+kubeletPKI+" -name 'kubelet-client*' -exec mv -t "+s.work+" {} +",
-			"cp "+s.kept("new")+"/kubelet.conf "+kubeDir, restartKubelet)...)
+		return s.add(a.node, msg.Text("Back up the credentials, issue a new kubelet.conf and restart the kubelet."), s.kubeletHealthy(a.node), append(s.issueKubeletConf(a.node), restartKubelet)...)
 	case rotateKubelet:
 		rotated := exists(kubeletPKI + "/kubelet-client-current.pem")
 		rotated.wait = kubeletWait
@@ -80,7 +77,10 @@ func (s kubeadmScript) reissue(a reissue) bool {
 	config, commands := s.saveCredentials(a.node, configEdit{names: a.names}.options())
 	if name, ok := strings.CutSuffix(a.file, ".crt"); ok {
 		commands = append(commands, s.clear(a.node, name+".key"), s.clear(a.node, a.file))
-		commands = append(commands, s.staged(x.phase, []string{pkiDir + x.ca + ".crt", pkiDir + x.ca + ".key"}, name+".key", a.file)...)
+		dir := s.certificatesDir()
+		name = path.Join(dir, strings.TrimPrefix(name, pkiDir))
+		install := `cp "$d"` + name + `.key "$d"` + name + ".crt " + path.Dir(name) + "/"
+		commands = append(commands, s.staged(x.phase, []string{path.Join(dir, x.ca+".crt"), path.Join(dir, x.ca+".key")}, install)...)
 	} else { // kubeadm refuses to write beside a broken kubeconfig
 		commands = append(commands, "kubeadm init phase "+x.phase+" --config "+config+" --kubeconfig-dir "+s.kept("new"),
 			s.clear(a.node, a.file), "cp "+s.kept("new")+"/"+path.Base(a.file)+" "+kubeDir)
@@ -88,3 +88,20 @@ func (s kubeadmScript) reissue(a reissue) bool {
 	return s.add(a.node, msg.Sprintf("Back up the credentials and issue a new %s.", strings.TrimPrefix(a.file, kubeDir)),
 		check{command: "find -H " + a.file + " -maxdepth 0 -type f -newer " + config, expect: a.file}, commands...)
 }
+
+func (s kubeadmScript) issueKubeletConf(n *node) []string {
+	config, commands := s.saveCredentials(n, "")
+	return append(commands, "kubeadm init phase kubeconfig kubelet --config "+config+" --kubeconfig-dir "+s.kept("new"),
+		"mkdir -p "+kubeletPKI, "find "+kubeletPKI+" -name 'kubelet-client*' -exec mv -t "+s.work+" {} +", "cp "+s.kept("new")+"/kubelet.conf "+kubeDir)
+}
+
+// certificatesDir is where kubeadm reads and writes certificates.
+func (c *cluster) certificatesDir() string {
+	if c.config != nil && path.Clean(c.config.CertificatesDir) == path.Clean(sslDir) {
+		return sslDir
+	}
+	return pkiDir
+}
+
+// issuedName is the name of a file in issuedFiles.
+func issuedName(file string) string { return strings.Replace(file, sslDir, pkiDir, 1) }

@@ -46,10 +46,6 @@ func (s kubeadmScript) checkRescue(a checkRescue) bool {
 		size := s.remains(n).Bytes()
 		all, largest = all+size, max(largest, size)
 	}
-	room := func(dir string, bytes int64) string {
-		mib := bytes>>20 + 1
-		return precondition(fmt.Sprintf(`test "$(df -m --output=avail %s | tail -n 1)" -ge %d`, shell.Quote(dir), mib), fmt.Sprintf("%s needs %d MiB of free space", dir, mib))
-	}
 	dir, _ := s.home(a.node)
 	if dir == "" {
 		return false
@@ -92,4 +88,9 @@ func (s kubeadmScript) rescue(a rescue) bool {
 	}
 	s.add(n, text, exists(s.work+"/"+planfiles.Rescued), define, run)
 	return s.renderEtcd(restoreOwn{n, backup{node: n, path: s.work + "/" + planfiles.Rescued, sealed: true, report: report}})
+}
+
+func room(dir string, bytes int64) string {
+	mib := bytes>>20 + 1
+	return precondition(fmt.Sprintf(`test "$(df -m --output=avail %s | tail -n 1)" -ge %d`, shell.Quote(dir), mib), fmt.Sprintf("%s needs %d MiB of free space", dir, mib))
 }

@@ -98,8 +98,22 @@ func (s kubeadmScript) etcdTarget(n *node) string {
 
 // startEtcd starts the etcd that stop has stopped, with changes to its configuration as it was then.
 func (s kubeadmScript) startEtcd(n *node, text msg.Text, changes []report.Change, before ...string) bool {
-	e, ok := edited(n, n.etcdFile(), changes...)
+	e, ok := s.editEtcd(n, changes)
 	return ok && s.ask(n, text, etcdHealthy, append(before, s.launchEtcd(n, e)...)...) && s.show(n, n.etcdFile(), e)
+}
+
+// editEtcd adds to the changes of a stopped etcd's configuration those without which it must not start.
+func (s kubeadmScript) editEtcd(n *node, changes []report.Change) (*edit, bool) {
+	more := s.plan.etcdFlags[n]
+	if n.forcesNewCluster() {
+		more = append(slices.Clip(more), n.dropForce())
+	}
+	for _, x := range more {
+		if !slices.ContainsFunc(changes, func(y report.Change) bool { return x.Flag == y.Flag }) {
+			changes = append(slices.Clip(changes), x)
+		}
+	}
+	return edited(n, n.etcdFile(), changes...)
 }
 
 func (s kubeadmScript) launchEtcd(n *node, e *edit) (commands []string) {

@@ -25,8 +25,8 @@ func layer(f *report.Finding) int {
 // It leaves out what needs a new collection first: a second change of one file, and any of etcd's members or data.
 func (c *cluster) planOthers(first *plan, others []*report.Finding) {
 	r, headline := c.report, c.root()
-	postponed := first != nil && r.Recovery == nil && (first.missing != nil || slices.ContainsFunc(first.actions, changesEtcd) || c.endangered(first, headline) != nil)
-	if len(r.Verdict.DoNot) > 0 || postponed { // a plan may do what the report warns of
+	postponed := first != nil && r.Recovery == nil && (first.missing != nil || slices.ContainsFunc(first.actions, changesEtcd) || first.withheld)
+	if len(r.Verdict.DoNot) > 0 || postponed || len(r.Choices) > 0 || first != nil && first.stalledBy != nil { // a plan may do what the report warns of
 		return
 	}
 	var touched []string
@@ -42,13 +42,13 @@ func (c *cluster) planOthers(first *plan, others []*report.Finding) {
 			continue
 		}
 		c.cause = f
-		name, p := c.choose()
-		if p == nil || p.missing != nil || p.loses != "" || slices.ContainsFunc(p.actions, changesEtcd) || c.endangered(p, f) != nil ||
+		p := c.choose()
+		if p == nil || p.missing != nil || p.loses != "" || slices.ContainsFunc(p.actions, changesEtcd) ||
 			slices.ContainsFunc(p.files(), func(file string) bool { return slices.Contains(touched, file) }) {
 			unplanned = cmp.Or(unplanned, f)
 			continue
 		}
-		steps := render(c, p.actions)
+		steps, _ := c.fit(p)
 		if len(steps) == 0 {
 			unplanned = cmp.Or(unplanned, f)
 			continue
@@ -62,7 +62,7 @@ func (c *cluster) planOthers(first *plan, others []*report.Finding) {
 			}
 		}
 		f.Fix, touched = steps, append(touched, p.files()...)
-		x := report.Recovery{Plan: name, Finding: f.ID, Title: c.engine.Render(p.title), Steps: steps}
+		x := report.Recovery{Plan: p.name, Finding: f.ID, Title: c.engine.Render(p.title), Steps: steps}
 		// The headline's plan would wait in vain for a layer below its own.
 		u, _ := usageOf(steps[:len(steps)-1])
 		if r.Recovery != nil && f.Node == headline.Node && layer(f) < layer(headline) && !slices.Contains(u.calls, "kubectl") {

@@ -70,14 +70,14 @@ func (s *script) verify(actions []action) {
 		`renewed() { read -r < <(api -n "$1" get lease "$2" --watch-only -o name); }`)
 }
 
-// onRepairedNodes are the conditions that the node with the fault, which may be nil, and those that the plan has stopped work themselves.
+// onRepairedNodes are the conditions that the node with the fault, which may be nil, and those that the plan has stopped or is to repair work themselves.
 // The other nodes of a cluster would answer for them.
 func (s *script) onRepairedNodes(at, from *node, actions []action) (conditions []string) {
 	if !s.Kubeadm || len(s.controlPlanes()) < 2 {
 		return nil
 	}
 	for _, n := range s.controlPlanes() {
-		if n != at && !slices.Contains(actions, action(resume{n})) {
+		if n != at && !slices.Contains(actions, action(resume{n})) && !s.meansToRepair(n) {
 			continue
 		}
 		if server := ownServer(n); server != "" { // it is ready only with its etcd
@@ -93,6 +93,13 @@ func (s *script) onRepairedNodes(at, from *node, actions []action) (conditions [
 		}
 	}
 	return conditions
+}
+
+// meansToRepair reports a node with grave failures, all of which the plan fixes or are effects of what it fixes.
+func (s *script) meansToRepair(n *node) bool {
+	failures := slices.DeleteFunc(s.grave(), func(f *report.Finding) bool { return f.Node != n.name })
+	leaves := slices.ContainsFunc(ofType[removeMember](s.plan.actions), func(a removeMember) bool { return a.gone == n.member })
+	return n.pods.ControlPlane() && !leaves && len(failures) > 0 && !slices.ContainsFunc(failures, func(f *report.Finding) bool { return !s.covers(s.plan, f) })
 }
 
 // electsLeader reports whether a component holds the Lease of its own name.
@@ -143,12 +150,16 @@ func (c *cluster) sameCluster(actions []action) string {
 	get := func(field string) string {
 		return "$(api get namespace kube-system -o jsonpath={.metadata." + field + "})"
 	}
+	for _, a := range ofType[useData](actions) {
+		if a.from.Cluster != "" {
+			return `test "` + get("uid") + `" = ` + shell.Quote(a.from.Cluster)
+		}
+	}
 	replacesData := slices.ContainsFunc(actions, func(a action) bool {
-		switch a := a.(type) {
-		case useData, mountData, copyMember, restore, useStaged, restoreOwn, rescue, rejoin:
+		switch a.(type) {
+		case useData, mountData, restore, useStaged, restoreOwn, rescue, rejoin:
 			return true
-		case placeManifest:
-			return a.dir != ""
+
 		}
 		return false
 	})

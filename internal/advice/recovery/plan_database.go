@@ -8,12 +8,10 @@ import (
 	"time"
 
 	"coldplane/analyze/etcdctl"
-	"coldplane/analyze/etcddb"
-	"coldplane/analyze/etcddir"
 	"coldplane/analyze/etcdstore"
-	"coldplane/analyze/objects"
 	"coldplane/bundle"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/etcddata"
 	"coldplane/internal/model/health"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
@@ -23,17 +21,17 @@ import (
 // A database is that of a data directory on a node.
 type database struct {
 	node  *node
-	dir   *etcddir.Dir
+	dir   *etcddata.Dir
 	store *etcdstore.Store // nil when it was not read
 }
 
 // database returns the database of a directory of a node's host, if it has one that is not known to be unreadable.
 func (c *cluster) database(n *node, dir string) []database {
-	d := n.dirs.At(dir)
+	d := n.data.At(dir)
 	if dir == "" || d == nil || d.DB == nil {
 		return nil
 	}
-	db := known(etcddb.OnNode.Get(c.engine.Ctx(n.files))).Of(d)
+	db := d.Database
 	if db == nil {
 		return []database{{n, d, nil}}
 	}
@@ -86,7 +84,8 @@ func restoreDatabase(c *cluster, root *report.Finding) *plan {
 	if unmounted && from.dir.InUse && c.etcd != nil && from.node.is(component.Etcd, health.Up) && c.etcd.Sum().Alive >= max(2, c.etcd.Sum().Quorum) {
 		return nil // the cluster works on this data
 	}
-	written, dated := known(objects.LastWrites.Get(c.engine.Ctx(from.node.files)))[from.dir.Path]
+	written := from.dir.LastWrite()
+	dated := !written.IsZero()
 	// A running cluster renews its leases every few seconds.
 	if b, ok := c.bestBackup(); ok && dated && !unmounted && b.time.Sub(written) > time.Minute {
 		return nil
@@ -101,7 +100,7 @@ func restoreDatabase(c *cluster, root *report.Finding) *plan {
 			p.actions = append(p.actions, saveSnapshot{n, false})
 		}
 	}
-	b := backup{node: from.node, path: from.dir.DB.Origin}
+	b := backup{node: from.node, path: from.dir.DB.Origin, store: from.store}
 	if from.dir.InUse {
 		return c.rebuild(p, from.node, nil, restoreOwn{from.node, b})
 	}
@@ -116,7 +115,7 @@ func (c *cluster) withoutLog() (out []database) {
 		if len(own) == 0 {
 			return nil
 		}
-		dir := n.dirs.At(n.dataDir())
+		dir := n.data.At(n.dataDir())
 		if dir == nil {
 			continue
 		}
@@ -146,8 +145,7 @@ func (c *cluster) unmounted() (out []database) {
 	}
 	if len(out) == 0 {
 		for _, n := range c.filter(c.hasEtcd) {
-			_, dir := c.mounted(n)
-			out = append(out, c.database(n, dir)...)
+			out = append(out, c.database(n, n.data.Volume().Host)...)
 		}
 	}
 	return slices.DeleteFunc(out, func(d database) bool { return d.store != nil && d.store.Current() < running })

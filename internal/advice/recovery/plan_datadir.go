@@ -3,7 +3,6 @@ package recovery
 import (
 	"slices"
 
-	"coldplane/analyze/etcddb"
 	"coldplane/analyze/etcddir"
 	"coldplane/analyze/staticpod"
 	"coldplane/internal/model/component"
@@ -19,87 +18,91 @@ func sameData(a, b *staticpod.Pod) bool {
 	return x == y
 }
 
-// alignDataDir tells kubeadm-config the directory that every member uses.
-func alignDataDir(c *cluster, root *report.Finding) *plan {
-	n := c.where(root)
-	if n == nil || n.store == nil || n.is(component.APIServer, health.Down, health.Failing) {
-		return nil
-	}
-	dir := n.dataDir()
-	if slices.ContainsFunc(c.controlPlanes(), func(x *node) bool { return x.dataDir() != dir }) { // it has one value for all nodes
-		return nil
-	}
-	dbs := known(etcddb.OnNode.Get(c.engine.Ctx(n.files)))
-	if old := n.dirs.At(c.config.DataDir()); old != nil && dbs.Store(old) != nil && (dbs.Store(old) == n.store || dbs.Store(old).Current() > n.store.Current()) {
-		return nil // the manifest may be what is wrong
-	}
-	return &plan{title: msg.Sprintf("Set etcd.local.dataDir to %s in kubeadm-config", dir), fixes: c.findings(root.Reason), actions: []action{storeConfig{n, configEdit{dataDir: dir}}}}
-}
-
 // inContainer reports whether a node's etcd pod has its data directory on no volume of the host.
 func inContainer(n *node) bool {
 	pod := n.pod(component.Etcd)
 	return pod != nil && n.etcdSetting("data-dir") != "" && pod.Resolve(pod.Main(), n.etcdSetting("data-dir")).Kind == staticpod.None
 }
 
-// useDataDir finishes a restore whose directory --data-dir names and no volume mounts.
-func useDataDir(c *cluster, root *report.Finding) *plan {
-	n := c.where(root)
-	if n == nil || n.pod(component.Etcd) == nil || n.dataDir() != "" || len(c.controlPlanes()) > 1 {
+// alignDataDir gives the members and kubeadm-config, which has one value for all nodes, the same directory.
+func alignDataDir(c *cluster, root *report.Finding) *plan {
+	n, nodes := c.where(root), c.controlPlanes()
+	if n == nil || n.store == nil || slices.ContainsFunc(nodes, func(x *node) bool {
+		return x.dataDir() == "" || x.data.Used == nil || x.data.Used.DB == nil || len(x.data.Stranded) > 0
+	}) {
 		return nil
 	}
-	dir := n.etcdSetting("data-dir")
-	if d := n.dirs.At(dir); d == nil || !d.Member() { // the only copy is inside the container, and stopping it would lose that
+	users := func(x *node) int { return len(c.filter(func(o *node) bool { return o.dataDir() == x.dataDir() })) }
+	dir := slices.MaxFunc(nodes, func(a, b *node) int { return users(a) - users(b) }).dataDir()
+	others := slices.DeleteFunc(slices.Clone(nodes), func(x *node) bool { return x.dataDir() == dir })
+	p := &plan{title: msg.Sprintf("Set etcd.local.dataDir to %s in kubeadm-config", dir), fixes: c.findings(reason.DataDirMismatch)}
+	for _, x := range others {
+		via := c.healthyMember([]*node{x})
+		if via == nil || len(c.grave()) > 0 || !x.data.Used.Startable() {
+			return nil
+		}
+		p.title = msg.Sprintf("Move etcd's data on %s to %s, where the other members have it", names(others), dir)
+		p.actions = append(p.actions, saveSnapshot{via, true}, stop{x}, x.using(x.data.Used, dir), await{x, component.Etcd}, resume{x})
+	}
+	if n.is(component.APIServer, health.Down, health.Failing) {
 		return nil
 	}
-	p := &plan{title: msg.Sprintf("Start etcd on the data in %s", dir),
-		loses: msg.Sprintf("Changes that are not in %s are lost, such as those that etcd wrote inside its container.", dir)}
-	if !n.is(component.Etcd, health.Down, health.Failing) {
-		p.actions = append(p.actions, saveSnapshot{n, false})
-	}
-	p.actions = append(p.actions, stop{n}, useData{n, dir}, resume{n})
-	if c.config == nil || c.config.DataDir() != dir {
+	if dir != n.data.Kubeadm {
 		p.actions = append(p.actions, storeConfig{n, configEdit{dataDir: dir}})
 	}
 	return p
 }
 
-// endangered returns the finding about data that only a running container holds, if a plan for
-// another cause would end that container.
-func (c *cluster) endangered(p *plan, root *report.Finding) *report.Finding {
-	for _, f := range c.findings(reason.DataOutsideHostPath) {
-		n := c.where(f)
-		if n == nil || !inContainer(n) || n.is(component.Etcd, health.Down) || f.Reason == root.Reason || slices.Contains(p.fixes, f) {
+// restartAfterRestore restarts what still has objects from before a restore in its caches.
+func restartAfterRestore(c *cluster, root *report.Finding) *plan {
+	if !c.Kubeadm && root.Reason == reason.StaleAfterRestore {
+		return restartStale(c, root)
+	}
+	p := &plan{fixes: c.findings(reason.StaleAfterRestore, reason.RevisionWentBack)}
+	var nodes []*node
+	for _, n := range c.filter(func(n *node) bool { return n.pods.ControlPlane() }) {
+		fresh := func(name report.ComponentName) bool {
+			return !slices.ContainsFunc(p.fixes, func(f *report.Finding) bool { return c.where(f) == n && f.Component == name })
+		}
+		if stale := slices.DeleteFunc(n.components(), fresh); len(stale) > 0 { // that restarts the kubelet too
+			nodes, p.actions = append(nodes, n), append(p.actions, restart{n, stale, kubeconfigs})
+		} else if !fresh(component.Kubelet) {
+			nodes, p.actions = append(nodes, n), append(p.actions, wake{node: n})
+		}
+	}
+	if p.title = msg.Sprintf("Restart what has run on %s since before the restore", names(nodes)); nodes == nil {
+		return nil
+	}
+	return p
+}
+
+// afterRestore does all that is left of a restore which etcd serves, whichever part the root cause is.
+func afterRestore(c *cluster, root *report.Finding) *plan {
+	var all plan
+	var also []msg.Text
+	for _, part := range []planner{ // an API server with stale caches cannot update a ConfigMap
+		{reasons: []report.Reason{reason.RestoredWithDefaultIdentity}, make: updatePeerURL},
+		{reasons: []report.Reason{reason.StaleAfterRestore, reason.RevisionWentBack}, make: restartAfterRestore},
+		{reasons: []report.Reason{reason.DataDirMismatch}, make: alignDataDir},
+	} {
+		found, isRoot := c.findings(part.reasons...), slices.Contains(part.reasons, root.Reason)
+		if isRoot {
+			found = slices.Insert(found, 0, root)
+		}
+		if len(found) == 0 {
 			continue
 		}
-		if slices.ContainsFunc(p.actions, func(a action) bool { return endsEtcd(a, n) }) {
-			return f
+		if p := part.make(c, found[0]); p != nil {
+			if all.actions, all.fixes = append(all.actions, p.actions...), append(all.fixes, found...); isRoot {
+				all.title = p.title
+			} else {
+				also = append(also, p.title)
+			}
 		}
 	}
-	return nil
-}
-
-// endsEtcd reports whether an action replaces or stops the etcd container of a node.
-func endsEtcd(a action, n *node) bool {
-	switch a := a.(type) {
-	case editFile:
-		return a.node == n && a.component == component.Etcd
-	case rewrite:
-		return a.node == n && a.component == component.Etcd
-	case recreatePods:
-		return a.node == n && slices.Contains(a.components, component.Etcd)
-	case restart:
-		return a.node == n && slices.Contains(a.components, component.Etcd)
-	case upgradeNode:
-		return a.node == n
-	case stop:
-		return a.node == n
+	if all.title == "" {
+		return nil
 	}
-	return false
-}
-
-// rescueFirst puts the steps that save endangered data in the place of the root cause's.
-func rescueFirst(r *report.Report, root, endangered *report.Finding) {
-	root.Fix = slices.Concat(endangered.Fix, []report.Step{{Text: "Collect and analyze again to get the plan for the root cause."}})
-	r.Verdict.Do, r.Verdict.DoNot = root.Fix, nil
+	all.title = msg.Join(append([]msg.Text{all.title}, also...), ". ")
+	return &all
 }

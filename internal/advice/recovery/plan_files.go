@@ -1,10 +1,13 @@
 package recovery
 
 import (
+	"net"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 
+	"coldplane/analyze/endpoint"
 	"coldplane/analyze/kubeadm"
 	"coldplane/analyze/releases"
 	"coldplane/analyze/running"
@@ -58,6 +61,7 @@ func fixLines(c *cluster, root *report.Finding) *plan {
 		p.fixes = append(p.fixes, f)
 	}
 	for _, e := range edits {
+		e.changes = append(e.changes, c.repeats(e)...)
 		p.actions = append(p.actions, e)
 	}
 	first := edits[0]
@@ -68,6 +72,40 @@ func fixLines(c *cluster, root *report.Finding) *plan {
 		p.actions = append(p.actions, storeConfig{first.node, configEdit{component: first.component, flags: stored}})
 	}
 	return p
+}
+
+// repeats are the changes of the other lines of a manifest that have an address which an edit corrects and
+// the node lacks. kubeadm writes it into the probes and an annotation too.
+func (c *cluster) repeats(e editFile) (out []report.Change) {
+	pod := e.node.podIn(e.changes[0].Path)
+	if pod == nil || c.root().Reason != reason.AddressChanged {
+		return nil
+	}
+	for i, line := range strings.Split(e.node.read(pod.File().Origin), "\n") {
+		if slices.ContainsFunc(e.changes, func(x report.Change) bool { return x.Line == i+1 || strings.Contains(line, "--"+x.Flag+"=") }) || !showable(line) {
+			continue
+		}
+		for _, x := range e.changes {
+			flag, _ := pod.Flag(x.Flag)
+			old, now := addressIn(flag.Value), addressIn(x.Value)
+			if old != "" && now != "" && old != now && regexp.MustCompile(`\b`+regexp.QuoteMeta(old)+`\b`).MatchString(line) {
+				out = append(out, report.Change{Op: report.ReplaceText, Path: x.Path, Line: i + 1, Old: old, Value: now})
+				break
+			}
+		}
+	}
+	return out
+}
+
+// addressIn is the address of a node that a flag's value is, or has in a URL; else "".
+func addressIn(value string) string {
+	urls, _ := endpoint.List(value)
+	for _, u := range append(urls, endpoint.URL{Host: value}) {
+		if net.ParseIP(u.Host).IsGlobalUnicast() {
+			return u.Host
+		}
+	}
+	return ""
 }
 
 func titleOf(c report.Change) msg.Text {
@@ -175,7 +213,7 @@ func writeManifests(c *cluster, root *report.Finding) *plan {
 			if f.Component != name || c.where(f) != n || n.pod(name) != nil || slices.Contains(p.actions, action(writeManifest{n, name})) {
 				continue
 			}
-			if name == component.Etcd && !c.onlyDataIsStored(n) {
+			if name == component.Etcd && !n.onlyDataIsStored() {
 				return nil
 			}
 			p.actions, p.fixes = append(p.actions, writeManifest{n, name}), append(p.fixes, f)
@@ -187,18 +225,11 @@ func writeManifests(c *cluster, root *report.Finding) *plan {
 	return p
 }
 
-// onlyDataIsStored reports whether the directory in kubeadm-config is the only one of a node
-// with etcd data. On an empty or an old one, etcd would start another cluster.
-func (c *cluster) onlyDataIsStored(n *node) bool {
-	found := false
-	for _, d := range n.dirs {
-		if d.Member() && !d.OfPlan() && d.UsedBy == "" {
-			if found = d.Path == c.config.DataDir(); !found {
-				return false
-			}
-		}
-	}
-	return found && !c.config.External()
+// onlyDataIsStored reports whether the directory in kubeadm-config is the only one with which the cluster
+// might go on. On an empty or an old one, etcd would start another cluster.
+func (n *node) onlyDataIsStored() bool {
+	all := n.data.Contenders
+	return len(all) == 1 && all[0].Member() && all[0] == n.data.At(n.data.Kubeadm)
 }
 
 // version is the Kubernetes version of a node's control plane, "" when no image names one.

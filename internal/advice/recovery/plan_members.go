@@ -190,8 +190,25 @@ func replaceBroken(c *cluster, root *report.Finding) *plan {
 		for _, n := range broken {
 			p.actions = append(p.actions, resume{n})
 		}
+		c.offerRestores(p, broken, via)
 	}
 	return p
+}
+
+// offerRestores gives a plan that replaces members which were restored alone the alternative of keeping such a restore.
+func (c *cluster) offerRestores(p *plan, broken []*node, via *node) {
+	if via.data.Used == nil || len(c.uncollected()) > 0 {
+		return
+	}
+	for _, n := range broken {
+		d := n.data.Used
+		if !d.Startable() || !d.RestoredAfter(via.data.Used) || len(d.Members()) != 1 || n.service != nil {
+			continue
+		}
+		if other := c.goOnWith(dataset{n: d}, []dataset{{via: via.data.Used}}); other != nil {
+			p.keeps, p.alternatives = &report.DataDir{Node: via.name, Path: via.data.Used.Path}, append(p.alternatives, other)
+		}
+	}
 }
 
 func onlyCopyLost(nodes []*node) msg.Text {

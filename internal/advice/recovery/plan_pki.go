@@ -20,7 +20,7 @@ func (c *cluster) signs(n *node, ca string) bool {
 	if len(c.findings(reason.CAExpired, reason.CADiffers, reason.ClockWrong)) > 0 {
 		return false
 	}
-	if c.config != nil && path.Clean(c.config.CertificatesDir) != path.Clean(pkiDir) && c.config.CertificatesDir != "/etc/kubernetes/ssl" {
+	if c.config != nil && path.Clean(c.config.CertificatesDir) != path.Clean(c.certificatesDir()) {
 		return false
 	}
 	if n.files == nil {
@@ -36,7 +36,7 @@ func (c *cluster) renewable(f *report.Finding) bool {
 	if asOf := c.report.AsOf; f.Reason == reason.CertificateExpired && asOf != nil && f.Args.Expires.After(*asOf) {
 		return false // not yet valid: the clock is wrong
 	}
-	x, ok := issuedFiles[strings.Replace(f.Args.Path, "/kubernetes/ssl/", "/kubernetes/pki/", 1)]
+	x, ok := issuedFiles[issuedName(f.Args.Path)]
 	return n != nil && ok && c.signs(n, x.ca)
 }
 
@@ -111,7 +111,7 @@ func reissueFiles(c *cluster, root *report.Finding) *plan {
 	p := &plan{}
 	var files []reissue
 	for _, f := range c.findings(badFile...) {
-		n, file := c.where(f), f.Args.Path
+		n, file := c.where(f), issuedName(f.Args.Path)
 		if d, _ := f.Defect.(defect.MissingSANs); d.OldService { // the other Services have old addresses too
 			return nil
 		}

@@ -81,7 +81,7 @@ func (c *cluster) assumingMembers(p *plan, b backup) *plan {
 		return p
 	}
 	collected := c.filter(c.hasEtcd)
-	if c.membersIn(b) > len(collected) {
+	if b.store != nil && len(b.store.Members) > len(collected) {
 		return c.withoutMemberList()
 	}
 	p.loses = msg.Sentences(p.loses, msg.Sprintf("The members are not known. Go on only if etcd ran on no node but %s. Otherwise collect the others too.", names(collected)))

@@ -3,15 +3,13 @@ package recovery
 import (
 	"path"
 	"slices"
-	"strings"
 	"time"
 
 	"coldplane/analyze/etcddb"
-	"coldplane/analyze/etcddir"
-	"coldplane/analyze/etcdwal"
 	"coldplane/bundle/hostfacts"
 	"coldplane/internal/advice/shell"
 	"coldplane/internal/evidence/planfiles"
+	"coldplane/internal/model/etcddata"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -29,7 +27,7 @@ func rescueData(c *cluster, root *report.Finding) *plan {
 	}
 	var written time.Time
 	for _, n := range sources {
-		if t := lastModified(c.remains(n)); t.After(written) {
+		if t := c.remains(n).Modified(); t.After(written) {
 			written = t
 		}
 	}
@@ -77,7 +75,7 @@ func rescueData(c *cluster, root *report.Finding) *plan {
 // rescueHint says how to keep what damaged files may have beyond a backup, for a distribution without the plan for that.
 func (c *cluster) rescueHint(b backup) msg.Text {
 	for _, n := range c.nodes {
-		if d := c.remains(n); d != nil && (lastModified(d).IsZero() || !b.time.After(lastModified(d))) {
+		if d := c.remains(n); d != nil && (d.Modified().IsZero() || !b.time.After(d.Modified())) {
 			return msg.Sprintf("The damaged files on %s may still hold later changes. To keep them, stop the server, run %s, and collect and analyze again.",
 				n.name, "coldplane rescue "+shell.Quote(d.Path)+" --out "+shell.Quote(path.Join(path.Dir(b.path), planfiles.Rescued)))
 		}
@@ -87,10 +85,10 @@ func (c *cluster) rescueHint(b backup) msg.Text {
 
 // remains returns the data directory of a node if it is damaged and may still hold some of the
 // cluster's data. A file that is listed and was not read may.
-func (c *cluster) remains(n *node) *etcddir.Dir {
-	d := n.dirs.InUse()
+func (c *cluster) remains(n *node) *etcddata.Dir {
+	d := n.data.Used
 	if n.dataDir() != "" {
-		d = n.dirs.At(n.dataDir())
+		d = n.data.At(n.dataDir())
 	}
 	if d == nil || c.Kubeadm && n.dataDir() == "" || !slices.ContainsFunc(c.findings(reason.DataCorrupt, reason.RaftLogBehind, reason.DataDirEmpty), func(f *report.Finding) bool {
 		// An emptied directory that is complete again belongs to a new cluster.
@@ -98,10 +96,8 @@ func (c *cluster) remains(n *node) *etcddir.Dir {
 	}) {
 		return nil
 	}
-	for _, w := range known(etcdwal.OnNode.Get(c.engine.Ctx(n.files))) {
-		if w.Dir == d && d.Segments() > 0 && (w.Log == nil || w.Log.Entries > 0) {
-			return d
-		}
+	if d.Segments() > 0 && (d.Log == nil || d.Log.Entries > 0) {
+		return d
 	}
 	for _, db := range c.database(n, d.Path) {
 		if d.DB.Size > 0 && (db.store == nil && !c.collectedEmpty(n, d) || db.store != nil && db.store.Records > 0) {
@@ -112,21 +108,7 @@ func (c *cluster) remains(n *node) *etcddir.Dir {
 }
 
 // collectedEmpty reports whether collect found no record in the database of a directory. Such a file may not be in the bundle.
-func (c *cluster) collectedEmpty(n *node, d *etcddir.Dir) bool {
+func (c *cluster) collectedEmpty(n *node, d *etcddata.Dir) bool {
 	seen := known(etcddb.CollectedOn.Get(c.engine.Ctx(n.files)))
 	return seen != nil && slices.ContainsFunc(seen.Files, func(f hostfacts.EtcdFacts) bool { return f.Origin == d.Path && f.Records == 0 })
-}
-
-// lastModified is no earlier than the last write that a directory holds, and zero if it is not known.
-// It ignores the temporary files that every failed start leaves.
-func lastModified(d *etcddir.Dir) (t time.Time) {
-	if d.DB != nil {
-		t = d.DB.ModTime
-	}
-	for _, f := range d.WAL {
-		if strings.HasSuffix(f.Name(), ".wal") && f.ModTime.After(t) {
-			t = f.ModTime
-		}
-	}
-	return t
 }

@@ -31,13 +31,13 @@ func (n *node) isAdded() bool { return n.isBare() && n.member != nil && n.member
 
 // goOn returns the plan that follows an unfinished one. It goes by the state of the nodes, and not by what the
 // earlier plan meant to do, because the cluster may have taken writes since.
-func (c *cluster) goOn() (name string, p *plan) {
+func (c *cluster) goOn() *plan {
 	held := c.filter((*node).isHeld)
 	damaged := c.filter(c.isDamaged)
 	renewed := c.first(func(n *node) bool { return n.earlier.Aside != "" && !n.isBare() && !slices.Contains(damaged, n) })
 	majority := c.healthyMember(slices.Concat(held, damaged))
 	staged := c.first(func(n *node) bool { return n.earlier.Staged != "" })
-	name, p = finishPlan, &plan{title: msg.Text("Finish the recovery")}
+	p := &plan{name: finishPlan, title: msg.Text("Finish the recovery")}
 	switch {
 	case renewed != nil:
 		p = c.disarmFirst(c.thenResume(c.around(p, renewed, held)))
@@ -51,14 +51,14 @@ func (c *cluster) goOn() (name string, p *plan) {
 		p.loses = msg.Sprintf("Changes that are not in the restored data in %s on %s are lost. The old data stays on the disk.", staged.earlier.Staged, staged.name)
 		p = c.thenResume(c.bootstrap(p, staged, nil, useStaged{staged, staged.earlier.Staged}))
 	default:
-		if name, p = c.beginAgain(held); p == nil && len(damaged) == 0 {
-			name, p = undoPlan, c.thenResume(c.undo(held))
+		if p = c.beginAgain(held); p == nil && len(damaged) == 0 {
+			p = c.thenResume(c.undo(held))
 		}
 	}
 	if p != nil {
 		p.fixes = append(p.fixes, c.findings(slices.Concat(replaceable, []report.Reason{reason.StaleAfterRestore, reason.ForceNewCluster})...)...)
 	}
-	return name, p
+	return p
 }
 
 // disarmFirst begins a plan, which may be nil, by clearing a NOSPACE alarm of the running members.
@@ -95,9 +95,8 @@ func (c *cluster) around(p *plan, via *node, held []*node) *plan {
 	if via.isHeld() { // the cut came within the step that starts it
 		p.actions = append(p.actions, stop{via}, startAgain{via}, await{via, component.Etcd})
 		held = slices.DeleteFunc(slices.Clone(held), func(n *node) bool { return n == via })
-	} else if _, forced := via.etcdFlag("force-new-cluster"); forced {
-		remove := report.Change{Op: report.RemoveFlag, Path: via.etcdFile(), Flag: "force-new-cluster"}
-		p.actions = append(p.actions, editFile{via, component.Etcd, []report.Change{remove}}, await{via, component.Etcd})
+	} else if via.forcesNewCluster() {
+		p.actions = append(p.actions, editFile{via, component.Etcd, []report.Change{via.dropForce()}}, await{via, component.Etcd})
 	}
 	if listed := c.useEtcdOf(via); len(held) == 0 {
 		return p
@@ -150,23 +149,23 @@ func (c *cluster) thenResume(p *plan) *plan {
 }
 
 // beginAgain returns the plan for the fault that the earlier one was for, if that still shows.
-func (c *cluster) beginAgain(held []*node) (string, *plan) {
+func (c *cluster) beginAgain(held []*node) *plan {
 	defer func(cause *report.Finding) { c.cause = cause }(c.cause)
-	for _, c.cause = range c.findings(append(slices.Clip(replaceable), reason.MembersDown)...) {
-		name, p := c.choose()
+	for _, c.cause = range c.findings(slices.Concat(replaceable, misplaced, []report.Reason{reason.MembersDown, reason.ForceNewCluster})...) {
+		p := c.choose()
 		if p != nil && (p.missing != nil || !slices.ContainsFunc(held, func(n *node) bool { return !slices.Contains(p.actions, action(stop{n})) })) {
-			return name, p
+			return p
 		}
 	}
-	return "", nil
+	return nil
 }
 
 // undo starts the held members again, if each still has its own data.
 func (c *cluster) undo(held []*node) *plan {
-	p := &plan{title: msg.Text("Start the control plane again, with the data that it had")}
+	p := &plan{name: undoPlan, title: msg.Text("Start the control plane again, with the data that it had")}
 	var waits []action
 	for _, n := range held {
-		if n.earlier.Aside != "" || !n.namesNewestData() {
+		if n.earlier.Aside != "" || !n.data.Settled() {
 			return nil
 		}
 		p.actions, waits = append(p.actions, stop{n}, startAgain{n}), append(waits, await{n, component.Etcd})

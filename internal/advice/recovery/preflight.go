@@ -11,7 +11,9 @@ import (
 	"coldplane/analyze/host"
 	"coldplane/internal/advice/shell"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/health"
+	"coldplane/internal/model/runtimes"
 	"coldplane/internal/text/lazyregexp"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -87,6 +89,9 @@ func (s *script) preflight(n *node, u usage) (commands []string) {
 	if names := u.programs(); len(names) > 0 {
 		commands = append(commands, "hash "+strings.Join(names, " "))
 	}
+	if socket := s.runtimeSocket(n); socket != "" && slices.Contains(u.calls, "crictl") {
+		commands = append(commands, "export CONTAINER_RUNTIME_ENDPOINT="+shell.Quote(socket))
+	}
 	if slices.Contains(u.calls, listPods) {
 		if n.is(component.Runtime, health.Up) && s.root().Component != component.Runtime {
 			commands = append(commands, "crictl version >/dev/null")
@@ -113,6 +118,17 @@ func (s *script) preflight(n *node, u usage) (commands []string) {
 		commands = append(commands, list)
 	}
 	return append(commands, s.on(n).conditions...)
+}
+
+// runtimeSocket is the one for crictl on a node of kubeadm, "" if crictl finds it by itself. A node that was not collected is taken to be like the first.
+func (s *script) runtimeSocket(n *node) string {
+	if n.files == nil {
+		n = s.first(func(o *node) bool { return o.files != nil })
+	}
+	if d, _ := s.root().Defect.(defect.WrongAddress); n == nil || !s.Kubeadm || path.IsAbs(d.Dialed) { // the plan corrects that socket
+		return ""
+	}
+	return runtimes.ForCrictl(s.engine.Ctx(n.files))
 }
 
 // needCommand has the preflight check try a subcommand that an older release of its program lacks.

@@ -12,7 +12,7 @@ import (
 // mayHaveQuorum reports whether etcd can have quorum after the steps so far, and after one more on
 // the nodes next. It takes every step to bring back the member of its node.
 func (s *script) mayHaveQuorum(next ...*node) bool {
-	if s.etcd == nil {
+	if s.etcd == nil || slices.ContainsFunc(s.plan.actions, foundsCluster) {
 		return true
 	}
 	up := 0
@@ -26,6 +26,11 @@ func (s *script) mayHaveQuorum(next ...*node) bool {
 			slices.Contains(next, n) || slices.ContainsFunc(s.steps, func(x report.Step) bool { return x.Node == n.name }))
 	}
 	return up >= s.etcd.Sum().Quorum
+}
+
+// foundsCluster reports an action after which the member list of the evidence no longer holds.
+func foundsCluster(a action) bool {
+	return isType[useData](a) || hazardsOf(a).Hazard&(report.ResetsCluster|report.RestoresBackup) != 0
 }
 
 // futile reports whether an action waits for what cannot be healthy before more members are back.

@@ -42,7 +42,7 @@ func (s *rancherScript) renderEtcd(a action) bool {
 		s.needRoom(a.node, "3", dir)
 		return s.resetCluster(a.node, msg.Text("Copy the etcd data and reset the cluster to this one member."), "cp -aT "+shell.Quote(dir)+" "+s.aside(a.node), "")
 	case useData:
-		return s.copyBack(a.node, a.dir)
+		return a.from.MemberDir() != a.from.Path && s.copyBack(a.node, a.from.Path)
 	case rejoin:
 		return s.rejoin(a)
 	case resume:

@@ -4,7 +4,6 @@ import (
 	"slices"
 	"strings"
 
-	"coldplane/analyze/etcddb"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/defect"
 	"coldplane/internal/model/reason"
@@ -89,6 +88,6 @@ func (c *cluster) leftOthers(root *report.Finding) bool {
 	if empty.Moved == "" || n.dirs.At(empty.Moved) == nil {
 		return empty.Started // its new cluster does not tell who was in the old one
 	}
-	old := known(etcddb.OnNode.Get(c.engine.Ctx(n.files))).Store(n.dirs.At(empty.Moved))
+	old := n.data.At(empty.Moved).Store
 	return old == nil || len(old.Members) > 1
 }

@@ -5,11 +5,13 @@
 // (kubeadm*.go, rancher.go). Where the evidence does not allow a safe plan, or a distribution
 // cannot render an action, there is none, and the finding's own steps say what to look at.
 //
+// fit.go checks each plan against the rest of the report.
 // Every plan for kubeadm begins with preconditions (preflight.go) and ends with a check of the result (outcome.go).
 // Each is run by a scenario in lab/scenarios.
 package recovery
 
 import (
+	"cmp"
 	"slices"
 
 	"coldplane/analyze"
@@ -24,11 +26,21 @@ import (
 
 // A plan is what a planner decides on.
 type plan struct {
+	name    string // "" for that of its planner
 	title   msg.Text
 	loses   msg.Text
 	actions []action
 	fixes   []*report.Finding // besides the root cause
 	missing *missing          // set in the place of all else
+
+	keeps        *report.DataDir
+	alternatives []*plan // that keep other data
+	undecided    bool    // the evidence does not favor it over them
+
+	// These come from fitting it to the report.
+	etcdFlags map[*node][]report.Change // without which an etcd that it stops would not start again
+	stalledBy *report.Finding           // that keeps the API down after it
+	withheld  bool                      // another finding makes it unsafe
 }
 
 // A planner makes the plan of a name for a root cause, or returns nil.
@@ -50,6 +62,7 @@ var (
 
 // planners are tried in this order, the least destructive first.
 var planners = []planner{
+	{"finish-new-cluster", []report.Reason{reason.ForceNewCluster, reason.ClusterSplit}, finishNewCluster}, // removing the flag alone would split the cluster
 	{"fix-flag", nil, fixFlag},
 	{"fix-file", nil, fixFile},
 	{"fix-mount", nil, anyOf(forDefect(mountFiles), forDefect(correctHostPath), forDefect(mountForWriting))},
@@ -77,7 +90,7 @@ var planners = []planner{
 	{"share-encryption", []report.Reason{reason.EncryptionKeyMissing}, shareEncryption},
 	{"uncordon", nil, forObject(uncordon)},
 	{"finish-removal", nil, finishRemoval},
-	{"finish-restore", nil, finishRestore},
+	{useDataPlan, nil, chooseData},
 	{"return-manifests", nil, returnManifests},
 	{"remove-api-service", nil, forObject(removeAPIService)},
 	{"approve-csrs", nil, forObject(approveRequests)},
@@ -85,18 +98,17 @@ var planners = []planner{
 	{"write-manifest", []report.Reason{reason.ManifestInvalid}, writeManifests},
 	{"kubelet-config", []report.Reason{reason.KubeletDown, reason.FileUnreadable}, kubeletConfiguration},
 	{"start-service", []report.Reason{reason.KubeletDown, reason.RuntimeDown, reason.Stopped}, startStopped},
-	{"restart", []report.Reason{reason.StaleCredential, reason.StaleAfterRestore}, restartStale},
+	{"restart", []report.Reason{reason.StaleCredential}, restartStale},
+	{"restart", []report.Reason{reason.StaleAfterRestore, reason.RevisionWentBack}, afterRestore},
 	{"renew-certificates", expiry, renewCertificates},
 	{"kubelet-credentials", append(expiry, reason.KubeletCredentialBroken, reason.CertificateUntrusted, reason.KubeconfigInvalid), kubeletCredentials},
 	{"reissue", badFile, reissueFiles},
 	{"disable-webhook", []report.Reason{reason.WebhookUnavailable}, disableWebhook},
 	{"finish-upgrade", []report.Reason{reason.UpgradeUnfinished}, finishUpgrade},
 	{"free-space", []report.Reason{reason.NoSpaceAlarm, reason.QuotaExceeded}, freeSpace},
-	{"align-kubeadm-config", []report.Reason{reason.DataDirMismatch}, alignDataDir},
+	{"align-kubeadm-config", []report.Reason{reason.DataDirMismatch}, afterRestore},
 	{"mount-data-disk", []report.Reason{reason.DataDirEmpty}, mountDataDisk},
-	{"return-data", []report.Reason{reason.DataDirEmpty}, returnData},
-	{"use-data-dir", []report.Reason{reason.DataOutsideHostPath}, useDataDir},
-	{"update-peer-url", []report.Reason{reason.RestoredWithDefaultIdentity}, updatePeerURL},
+	{"update-peer-url", []report.Reason{reason.RestoredWithDefaultIdentity}, afterRestore},
 	{"join-member", joining, joinMember},
 	{"promote-learner", []report.Reason{reason.MemberNotStarted}, promoteLearner},
 	{"remove-member", deadMember, removeDeadMember},
@@ -121,14 +133,14 @@ func Plan(e *analyze.Engine, platform shell.Platform, r *report.Report, others [
 }
 
 // choose returns the first plan that fits, or nil. A more destructive plan is no substitute for one that cannot be rendered.
-func (c *cluster) choose() (name string, p *plan) {
+func (c *cluster) choose() *plan {
 	root := c.root()
 	if root.Reason == reason.RecoveryUnfinished {
 		return c.goOn()
 	}
 	empty, _ := root.Defect.(defect.DataDirEmpty)
 	if _, inSQLite := root.Defect.(defect.SQLiteLost); inSQLite || c.leftOthers(root) {
-		return "", nil
+		return nil
 	}
 	for _, planner := range planners {
 		if empty.Nested && planner.name != "replace-member" { // a backup may be older than that data
@@ -141,42 +153,75 @@ func (c *cluster) choose() (name string, p *plan) {
 			continue
 		}
 		if p := planner.make(c, root); p != nil {
-			return planner.name, p
+			p.name = cmp.Or(p.name, planner.name)
+			return p
 		}
 	}
-	return "", nil
+	return nil
 }
 
-// advise applies the headline's plan and returns it, or nil.
+// advise applies the first plan and returns it, or nil.
 func (c *cluster) advise(root *report.Finding) *plan {
-	e, r := c.engine, c.report
-	name, p := c.choose()
-	if p = c.unlessOutdated(root, p); p == nil {
+	defer func() { c.cause = root }()
+	r := c.report
+	p := c.unlessOutdated(root, c.lead(root))
+	switch {
+	case p == nil:
 		return nil
-	}
-	if p.missing != nil {
+	case p.missing != nil:
 		c.askFor(p.missing, root)
-	} else if f := c.endangered(p, root); f != nil {
-		rescueFirst(r, root, f)
-	} else if steps := render(c, p.actions); len(steps) > 0 {
-		c.stateAssumption(root, &steps[0])
-		adopt(r, root, p, &report.Recovery{Plan: name, Finding: root.ID, Title: e.Render(p.title), Loses: e.Render(p.loses), Steps: steps})
+		return p
+	case r.Verdict.Claim == report.ClaimNotFound && slices.ContainsFunc(p.actions, changesEtcd):
+		return p
 	}
+	var options []report.Recovery
+	for _, option := range append([]*plan{p}, p.alternatives...) {
+		steps, obstacle := c.fit(option)
+		if obstacle != nil && option == p {
+			p.withheld = true
+			c.waitFor(obstacle, root)
+		}
+		if len(steps) > 0 {
+			c.stateAssumption(root, &steps[0])
+			options = append(options, report.Recovery{Plan: cmp.Or(option.name, p.name), Finding: root.ID, Title: c.engine.Render(option.title), Loses: c.engine.Render(option.loses), Steps: steps, Keeps: option.keeps})
+		} else if option == p || p.undecided { // half a choice would read as advice
+			return p
+		}
+	}
+	if len(options) > 1 {
+		r.Choices = options
+	}
+	if p.undecided {
+		root.Fix = []report.Step{{Text: "Choose which data to keep. The input does not show what was intended, so read what each option loses, and follow only one."}}
+	} else {
+		r.Recovery, root.Fix = new(options[0]), options[0].Steps
+	}
+	c.adopt(root, p)
 	return p
 }
 
+// waitFor puts the steps of a finding that makes the plan unsafe in the place of the root cause's.
+func (c *cluster) waitFor(obstacle, root *report.Finding) {
+	why := msg.Sprintf("Fix %s first, because a restart is not safe until then.", obstacle.Rule)
+	root.Fix = slices.Concat(obstacle.Fix, []report.Step{{Text: "Collect and analyze again to get the plan for the root cause."}})
+	if obstacle.Reason != reason.DataOutsideHostPath && obstacle != root { // its first step says so
+		root.Fix = slices.Insert(root.Fix, 0, report.Step{Text: c.engine.Render(why)})
+	}
+	c.report.Verdict.Do, c.report.Verdict.DoNot = root.Fix, nil
+}
+
 // adopt makes a plan the advice of the report.
-func adopt(r *report.Report, root *report.Finding, p *plan, recovery *report.Recovery) {
-	r.Recovery, r.Verdict.Do, r.Verdict.DoNot, root.Fix = recovery, recovery.Steps, nil, recovery.Steps
+func (c *cluster) adopt(root *report.Finding, p *plan) {
+	r := c.report
+	r.Verdict.Do, r.Verdict.DoNot = root.Fix, nil
 	changesEtcd := slices.ContainsFunc(p.actions, changesEtcd)
 	for i := range r.Findings {
 		f := &r.Findings[i]
-		follows := slices.ContainsFunc(r.Verdict.Chain, func(l report.ChainLink) bool { return l.Finding == f.ID })
 		switch {
 		case f == root:
-		case follows || slices.Contains(p.fixes, f):
+		case c.covers(p, f):
 			f.Fix = []report.Step{caution.FixedByPlan}
-		case changesEtcd && f.Severity.AtLeast(report.Medium) && (f.Component == component.Etcd || f.Component == component.EtcdCluster),
+		case c.follows(f, root), changesEtcd && f.Severity.AtLeast(report.Medium) && (f.Component == component.Etcd || f.Component == component.EtcdCluster),
 			f.Reason == reason.ManifestDrift && slices.ContainsFunc(p.actions, func(a action) bool {
 				e, isFlag := a.(editFile)
 				w, isField := a.(rewrite)

@@ -24,7 +24,7 @@ func TestEveryPlanHasAScenarioAndIsDocumented(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	planners := append([]planner{{name: finishPlan}, {name: undoPlan}}, planners...)
+	planners := append([]planner{{name: finishPlan}, {name: undoPlan}, {name: finishRestorePlan}, {name: returnDataPlan}}, planners...)
 	run := map[string]bool{}
 	for _, file := range files {
 		var scenario struct{ Expect struct{ Plan string } }
@@ -52,7 +52,7 @@ func TestEveryPlanHasAScenarioAndIsDocumented(t *testing.T) {
 
 // kubeadm upgrade node phase kubelet-config fails when the file that it replaces is absent.
 func TestKubeletConfigIsCreatedFirst(t *testing.T) {
-	steps := render(&cluster{Platform: shell.Kubeadm, report: &report.Report{}}, []action{writeKubeletConfig{node: &node{name: "cp1"}}})
+	steps := render(&cluster{Platform: shell.Kubeadm, report: &report.Report{}}, &plan{actions: []action{writeKubeletConfig{node: &node{name: "cp1"}}}})
 	if len(steps) != 2 || !strings.HasPrefix(steps[1].Command, guard+" &&\ntouch /var/lib/kubelet/config.yaml &&\nkubeadm upgrade node phase kubelet-config") {
 		t.Errorf("%+v", steps)
 	}

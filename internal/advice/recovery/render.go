@@ -25,6 +25,7 @@ const (
 // A script collects the steps of a plan, with what each node's shell already has.
 type script struct {
 	*cluster
+	plan  *plan
 	work  string          // directory for backups and drafts, on every node
 	stamp planfiles.Stamp // marks what is set aside
 	steps []report.Step
@@ -52,7 +53,7 @@ type session struct {
 
 func newScript(c *cluster) *script {
 	stamp := c.newStamp()
-	return &script{cluster: c, stamp: stamp, work: stamp.Dir(), has: map[*node]*session{}}
+	return &script{cluster: c, plan: &plan{}, stamp: stamp, work: stamp.Dir(), has: map[*node]*session{}}
 }
 
 // newStamp is later than that of every plan which has run on the nodes, so that none overwrites another's files.
@@ -79,8 +80,9 @@ func (c *cluster) newStamp() planfiles.Stamp {
 }
 
 // render returns the steps of all actions, or none.
-func render(c *cluster, actions []action) []report.Step {
-	s := newScript(c)
+func render(c *cluster, p *plan) []report.Step {
+	s, actions := newScript(c), p.actions
+	s.plan = p
 	switch {
 	case !guarded(actions):
 		return nil
@@ -90,7 +92,7 @@ func render(c *cluster, actions []action) []report.Step {
 		return nil
 	}
 	d := kubeadmScript{s}
-	if d.atOnce(actions) {
+	if p.stalledBy == nil && d.atOnce(actions) {
 		return s.steps
 	}
 	for _, a := range actions {
@@ -101,7 +103,9 @@ func render(c *cluster, actions []action) []report.Step {
 	if len(s.steps) == 0 {
 		return nil
 	}
-	if s.mayHaveQuorum() {
+	if last := &s.steps[len(s.steps)-1]; p.stalledBy != nil {
+		*last = look.With(msg.Sentences(cmp.Or(last.Message, msg.Plain(last.Text)), msg.Sprintf("The control plane does not work until %s is fixed too. Collect and analyze again for that plan.", p.stalledBy.Rule)), *last)
+	} else if s.mayHaveQuorum() {
 		s.verify(actions)
 	}
 	return s.frame()

@@ -42,7 +42,10 @@ func RollBack(e *analyze.Engine, platform shell.Platform, r *report.Report, file
 	}
 	var steps []report.Step
 	if c.restoreBackup(p, b) != nil {
-		steps = render(c, p.actions)
+		var obstacle *report.Finding
+		if steps, obstacle = c.fit(p); obstacle != nil {
+			return nil, fmt.Errorf("fix %s first, and collect again: %s", obstacle.Rule, report.Sentence(obstacle.Message))
+		}
 	}
 	if len(steps) == 0 {
 		return nil, errors.New("there is no safe plan for the way that etcd is configured on these nodes")

@@ -1,0 +1,135 @@
+package recovery
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"coldplane/analyze/endpoint"
+	"coldplane/analyze/quorum"
+	"coldplane/internal/advice/shell"
+	"coldplane/internal/model/component"
+	"coldplane/internal/model/etcddata"
+	"coldplane/internal/model/health"
+	"coldplane/internal/text/msg"
+)
+
+// confirmFault is an action that only reads. It stops a plan if a node's etcd is no longer as the evidence shows it.
+type confirmFault struct {
+	node   *node
+	unused []*etcddata.Dir // on which no etcd may run
+	listed string          // a pattern that a line of the member list matches, or ""
+}
+
+// confirmFirst begins a plan with a test of its diagnosis, on each node whose data or member it changes.
+func (c *cluster) confirmFirst(p *plan) {
+	faults := map[*node]*confirmFault{}
+	on := func(n *node) *confirmFault {
+		faults[n] = cmp.Or(faults[n], &confirmFault{node: n})
+		return faults[n]
+	}
+	var first []action
+	for _, a := range p.actions {
+		switch a := a.(type) {
+		case stop:
+			on(a.node)
+		case useData:
+			on(a.node).unused = append([]*etcddata.Dir{a.from}, a.retired...)
+		case retire:
+			on(a.node).unused = a.dirs
+		case promote:
+			on(a.via).listed = "^" + quorum.ID(a.learner.ID) + ",.*, true"
+		case setPeerURL:
+			if m := a.member.member; !p.stops(a.member) && len(m.PeerURLs) > 0 {
+				on(a.member).listed = "^" + quorum.ID(a.id) + ",.* " + pattern(m.PeerURLs[0])
+			}
+		case removeMember:
+			if c.first(func(n *node) bool { return n.member == a.gone && p.stops(n) }) != nil {
+				continue
+			}
+			// Another member may have its address by now.
+			if on(a.via).listed = "^" + quorum.ID(a.gone.ID) + ","; c.machineOf(a.gone) == nil {
+				first = append(first, confirmGone{a.via, []*quorum.Member{a.gone}})
+			}
+		}
+	}
+	for _, n := range c.nodes {
+		if faults[n] != nil {
+			first = append(first, *faults[n])
+		}
+	}
+	p.actions = append(first, p.actions...)
+}
+
+func (s kubeadmScript) confirmFault(a confirmFault) bool {
+	n := a.node
+	var conditions, asked []string
+	var claims []msg.Text
+	// With expired certificates, etcd answers no client until the plan has renewed them.
+	answers := !slices.Contains(s.plan.actions, action(renew{n}))
+	switch {
+	case a.listed != "" && answers:
+		asked = append(asked, "etcdctl member list | grep "+shell.Quote(a.listed))
+		claims = append(claims, msg.Text("the member is still listed as it was"))
+	case s.wasUnhealthy(n):
+		conditions = append(conditions, "[[ $(curl -s -m 10 --noproxy '*' -o /dev/null -w '%{http_code}' "+healthPage(n)+") =~ ^(000|503)$ ]]")
+		claims = append(claims, msg.Text("etcd is still not healthy"))
+	case n.is(component.Etcd, health.Up) && answers:
+		if asked = s.servesTheSame(n); asked != nil {
+			claims = append(claims, msg.Text("etcd still serves the same data"))
+		}
+	}
+	var idle []string
+	for _, d := range a.unused {
+		if d != n.data.Running && !d.InUse && !slices.Contains(idle, d.Path) { // etcd holds a lock on its database
+			conditions, idle = append(conditions, "flock -sn 3 3<"+shell.Quote(d.DB.Origin)), append(idle, d.Path)
+		}
+	}
+	if idle != nil {
+		claims = append(claims, msg.Sprintf("nothing runs on %s", join(idle)))
+	}
+	if claims == nil {
+		return true
+	}
+	text := msg.Sprintf("Confirm that %s. If not, collect and analyze again.", msg.List(claims, 0))
+	// Without the confirmation, the shell refuses the later steps.
+	confirmed := check{command: "{ " + strings.Join(append(conditions, asked...), " && ") + " && echo confirmed; } || { checked=; false; }", expect: "confirmed"}
+	if asked != nil {
+		return s.ask(n, text, confirmed)
+	}
+	return s.add(n, text, confirmed)
+}
+
+// wasUnhealthy reports that the evidence shows a node's etcd down or without quorum.
+func (c *cluster) wasUnhealthy(n *node) bool {
+	if n.files == nil || n.member != nil && n.member.Life == quorum.Alive || c.streamed(n).Store != nil && (n.member == nil || !n.member.Alone) {
+		return false
+	}
+	return n.is(component.Etcd, health.Down) || n.health != nil && n.health.Of(component.Etcd).Restarting || n.member != nil && n.member.Alone
+}
+
+// healthPage are curl's arguments for the health of a node's etcd.
+func healthPage(n *node) string {
+	if urls, _ := endpoint.List(n.etcdSetting("listen-metrics-urls")); len(urls) > 0 && urls[0].Scheme == "http" {
+		return shell.Quote(urls[0].String() + "/health")
+	}
+	page := shell.Quote(listens(n) + "/health")
+	if access := shell.AccessOf("", n.etcdSetting); access.Cert != "" {
+		return "-k --cert " + shell.Quote(access.Cert) + " --key " + shell.Quote(access.Key) + " " + page
+	}
+	return page
+}
+
+// servesTheSame are the conditions that a running etcd is the member, and has the cluster, of the evidence.
+func (c *cluster) servesTheSame(n *node) (conditions []string) {
+	served := c.streamed(n)
+	if d := cmp.Or(n.data.Running, n.data.Used); d != nil && d.Log != nil && d.Log.Identified && served.Store != nil {
+		conditions = append(conditions, fmt.Sprintf("etcdctl endpoint status -w fields | grep -w 'MemberID.* %d'", d.Log.Identity.Node))
+	}
+	// A cluster that started empty has the same member ID. A member with an alarm may refuse to read.
+	if served.Cluster != "" && len(served.Store.Alarms) == 0 && !served.Store.Auth.Enabled && len(served.Store.Members) == 1 {
+		conditions = append(conditions, "etcdctl get --consistency=s "+shell.Quote(served.Store.Prefix+"/namespaces/kube-system")+" | grep -aoF "+shell.Quote(served.Cluster))
+	}
+	return conditions
+}
