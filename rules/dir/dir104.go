@@ -101,6 +101,8 @@ func other(p *analyze.Pass, etcd *config.Component, data *etcddata.Account, d *e
 // stranded says what the cluster lacks of an unused directory.
 func stranded(data *etcddata.Account, d *etcddata.Dir) (text msg.Text) {
 	switch used := data.Used; {
+	case d == data.Running:
+		text = msg.Sprintf("etcd still runs on the data in %s, but its next start will use %s.", d.Path, used.Path)
 	case used.EmptyBeside(d.Content):
 		return msg.Sprintf("etcd has a new, empty cluster in %s, and does not use the data in %s.", used.Path, d.Path)
 	case data.Undone(d):

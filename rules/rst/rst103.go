@@ -173,8 +173,8 @@ func restoreTime(p *analyze.Pass, n *bundle.Node, l *logs.Node) (time.Time, anal
 		}
 	}
 	// The kubelet deletes that log after some restarts.
-	if data, err := etcddata.OnNode.Try(p, n); err == nil && !data.RestoreBegan().IsZero() {
-		return data.RestoreBegan(), analyze.Context(n.Ref(data.Used.Path), data.Used.RestoreSign.String()), true
+	if data, err := etcddata.OnNode.Try(p, n); err == nil && !data.ReplacedAt().IsZero() {
+		return data.ReplacedAt(), analyze.Context(n.Ref(data.Used.Path), data.Used.RestoreSign.String()), true
 	}
 	return time.Time{}, analyze.Evidence{}, false
 }

@@ -11,7 +11,10 @@ import (
 	"coldplane/internal/advice/shell"
 	"coldplane/internal/evidence/layout"
 	"coldplane/internal/evidence/planfiles"
+	"coldplane/internal/model/defect"
+	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
+	"coldplane/report"
 )
 
 // A backup is an etcd snapshot on the disk of a member.
@@ -50,7 +53,7 @@ func (c *cluster) backups() (all []backup) {
 // bestBackup is the newest snapshot with a valid checksum. Without one it is the newest with a
 // checksum that was not checked, and then the newest without any.
 func (c *cluster) bestBackup() (best backup, ok bool) {
-	all := c.backups()
+	all := slices.DeleteFunc(c.backups(), c.ofEmptyCluster)
 	if len(all) == 0 {
 		return best, false
 	}
@@ -62,6 +65,15 @@ func (c *cluster) bestBackup() (best backup, ok bool) {
 		}
 	}
 	return all[0], true
+}
+
+// ofEmptyCluster reports a backup that was saved after its node's etcd had started empty. A file that somebody has
+// brought since looks the same in a bundle, so it counts as that only where the node has older data.
+func (c *cluster) ofEmptyCluster(b backup) bool {
+	return slices.ContainsFunc(c.findings(reason.DataDirEmpty), func(f *report.Finding) bool {
+		d, _ := f.Defect.(defect.DataDirEmpty)
+		return d.Started && d.Moved != "" && c.where(f) == b.node && f.ObservedAt != nil && b.time.After(*f.ObservedAt)
+	})
 }
 
 // decompress is an action that writes the content of a compressed backup to a file in the work directory.

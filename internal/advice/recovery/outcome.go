@@ -33,6 +33,15 @@ func (s *script) verify(actions []action) {
 	if s.root().Reason == reason.NodeLeftOver {
 		at = nil
 	}
+	var calm report.Step
+	for _, a := range ofType[awaitCalm](actions) {
+		if from != nil && from.member != nil { // every member grows alike
+			a.member = from
+		}
+		if s.Kubeadm && s.awaitCalm(a) && from != nil && s.steps[len(s.steps)-1].Node == from.name {
+			calm, s.steps = s.steps[len(s.steps)-1], s.steps[:len(s.steps)-1]
+		}
+	}
 	if from == nil { // the evidence has no node with credentials for the API
 		return
 	}
@@ -65,7 +74,10 @@ func (s *script) verify(actions []action) {
 	if same := s.sameCluster(actions); same != "" {
 		conditions, text = append(conditions, same), msg.Text("Check that the control plane works again, and that it has the data of this cluster.")
 	}
-	s.add(from, text, check{strings.Join(conditions, " && ") + " && echo " + works, works, kubeletWait},
+	if calm.Check != "" {
+		conditions, text = append(conditions, calm.Check), msg.Sentences(text, calm.Message)
+	}
+	s.add(from, text, check{strings.Join(conditions, " && ") + " && echo " + works, works, kubeletWait}, calm.Command,
 		`api() { `+s.at(from).Kubectl()+` --request-timeout=15s "$@"; }`,
 		`renewed() { read -r < <(api -n "$1" get lease "$2" --watch-only -o name); }`)
 }

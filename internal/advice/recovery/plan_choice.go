@@ -123,18 +123,10 @@ func (c *cluster) contenders(n *node) (dirs []*etcddata.Dir, ok bool) {
 	if len(usable) == 0 || slices.Contains(usable, n.data.Used) {
 		return usable, true
 	}
-	if b, saved := c.bestBackup(); saved && !slices.ContainsFunc(usable, func(d *etcddata.Dir) bool { return !b.time.After(d.Newest()) }) && !c.ofEmptyCluster(b, n) {
+	if b, saved := c.bestBackup(); saved && !slices.ContainsFunc(usable, func(d *etcddata.Dir) bool { return !b.time.After(d.Newest()) }) {
 		return nil, false
 	}
 	return usable, !c.servesFromContainer(n) || c.streamed(n).EmptyBeside(usable[0].Content)
-}
-
-// ofEmptyCluster reports a backup that was saved after a node's etcd had started empty.
-func (c *cluster) ofEmptyCluster(b backup, n *node) bool {
-	return slices.ContainsFunc(c.findings(reason.DataDirEmpty), func(f *report.Finding) bool {
-		d, _ := f.Defect.(defect.DataDirEmpty)
-		return d.Started && c.where(f) == n && f.ObservedAt != nil && b.time.After(*f.ObservedAt)
-	})
 }
 
 // servesFromContainer reports an etcd whose data ends with its container.
@@ -183,7 +175,7 @@ func (c *cluster) datasets() (sets []dataset) {
 func (c *cluster) isIntended(set dataset) bool {
 	for n, d := range set {
 		stopped := len(c.findings(reason.RestoreUnfinished)) > 0 || !slices.Contains(n.data.Contenders, n.data.Used)
-		if d == n.data.PendingRestore() && (stopped || d == n.data.Meant) || d == n.data.Meant && d.Restored() {
+		if d == n.data.PendingRestore() && (stopped || d.InUse || d == n.data.Meant) || d == n.data.Meant && d.Restored() {
 			return true
 		}
 		for _, other := range set { // some members are on the restored data, and others are yet to follow

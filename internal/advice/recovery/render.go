@@ -96,7 +96,7 @@ func render(c *cluster, p *plan) []report.Step {
 		return s.steps
 	}
 	for _, a := range actions {
-		if !s.futile(a) && !d.render(a) {
+		if !s.futile(a) && !isType[awaitCalm](a) && !d.render(a) {
 			return nil
 		}
 	}

@@ -104,7 +104,6 @@ var kinds = map[report.Reason]Kind{
 	reason.DataDiverged: {Effects: effects{Anywhere.Of(reason.CorruptAlarm)}},
 
 	reason.DataOutsideHostPath:         {Effects: effects{OnNode.Of(reason.DataDirEmpty, reason.RaftLogBehind, reason.MemberMismatch, reason.ClusterSplit, reason.RevisionWentBack)}},
-	reason.DataDirMismatch:             {Effects: effects{OnNode.Of(reason.RevisionWentBack)}},
 	reason.SeveralDataDirs:             {Effects: effects{OnNode.Of(reason.RevisionWentBack)}},
 	reason.RestoredWithDefaultIdentity: {Effects: effects{IfBreaking.Of(reason.DataDirMismatch, reason.SeveralDataDirs), OnNode.Of(reason.ClusterSplit, reason.MembersDown, reason.MembersAndNodesDisagree, reason.StaleMember, reason.MemberNotStarted)}},
 	reason.RestoredForeignData:         {Effects: effects{Anywhere.Of(reason.EncryptionKeyMissing)}},

@@ -11,6 +11,7 @@ import (
 	"coldplane/analyze/cri"
 	"coldplane/analyze/etcddb"
 	"coldplane/analyze/etcddir"
+	"coldplane/analyze/etcdservice"
 	"coldplane/analyze/etcdwal"
 	"coldplane/analyze/provenance"
 	"coldplane/analyze/running"
@@ -39,6 +40,8 @@ type Account struct {
 	Spares []*Dir
 	// Stranded are the unused directories with data that the cluster has had, lacks now, and did not give up by a restore.
 	Stranded []*Dir
+
+	clientURLs []string // that the node's etcd advertises
 }
 
 // A Snapshot is a backup that can be restored. A bundle only lists it, so that its content is zero.
@@ -51,7 +54,7 @@ type Snapshot struct {
 var OnNode = &analyze.Fact[*Account]{
 	Name: "etcddata.account", Ambient: true,
 	Needs: []analyze.Need{etcddir.OnNode, etcddb.OnNode, etcddb.CollectedOn, etcddb.Backups, etcddb.Restorables, etcdwal.OnNode, provenance.OfNode,
-		staticpod.Manifests, staticpod.Parked, running.Config, cri.OnNode},
+		staticpod.Manifests, staticpod.Parked, running.Config, cri.OnNode, etcdservice.OnNode},
 	Compute: func(c *analyze.Ctx) (*Account, error) {
 		a := &Account{}
 		dbs, dated := optional(etcddb.OnNode, c), optional(provenance.OfNode, c).Times == ""

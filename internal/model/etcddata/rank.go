@@ -32,7 +32,7 @@ func (a *Account) rank() {
 	if i := slices.Index(unused, a.Meant); i > 0 { // of equal copies, the first is kept
 		unused = slices.Insert(slices.Delete(unused, i, i+1), 0, a.Meant)
 	}
-	a.Contenders = a.withoutObsolete(unused)
+	a.Contenders = a.withoutObsolete(slices.DeleteFunc(slices.Clone(unused), a.ofAnotherEtcd))
 	if a.Spares = a.Contenders; len(a.Spares) == 0 && len(archived) > 0 {
 		a.Spares = archived[:1]
 	}
@@ -42,12 +42,12 @@ func (a *Account) rank() {
 	}
 	for _, d := range unused {
 		d.ToUsed = d.Beyond(used)
-		if d.GivenUp = used.replaces(d); d.ToUsed.Relation != OtherCluster && !used.EmptyBeside(d.Content) && d.sameMember(used) {
+		if d.GivenUp = d != a.Running && !a.ofAnotherEtcd(d) && used.replaces(d); d.ToUsed.Relation != OtherCluster && !used.EmptyBeside(d.Content) && d.sameMember(used) {
 			d.Origin = Copy
 		}
 	}
 	a.Contenders = slices.DeleteFunc(slices.Clone(a.Contenders), func(d *Dir) bool { return a.obsolete(d, used) })
-	empty := slices.ContainsFunc(unused, func(d *Dir) bool { return used.EmptyBeside(d.Content) })
+	empty := slices.ContainsFunc(a.Contenders, func(d *Dir) bool { return used.EmptyBeside(d.Content) })
 	for _, d := range a.Contenders {
 		if !d.Pending() && !d.Damaged() && !used.wentOnWithout(d) {
 			a.Stranded = append(a.Stranded, d)
@@ -70,10 +70,12 @@ func (a *Account) withoutObsolete(dirs []*Dir) (left []*Dir) {
 // obsolete reports that nobody would go on with a directory who has the other.
 func (a *Account) obsolete(d, by *Dir) bool {
 	switch {
-	case by.EmptyBeside(d.Content), a.isDrill(by):
+	case by.EmptyBeside(d.Content):
 		return false
-	case d.EmptyBeside(by.Content), a.isDrill(d):
+	case d.EmptyBeside(by.Content):
 		return true
+	case d == a.Running: // it may take a write at any moment
+		return false
 	case by.Pending() && !by.InUse: // nobody has decided on it yet
 		return d.Pending() && d != a.Meant && d.Revision == by.Revision
 	case by.replaces(d):
@@ -94,15 +96,23 @@ func (a *Account) obsolete(d, by *Dir) bool {
 	return diff.Counted && diff.Objects == 0 && (by.InUse || by == a.Meant || diff.Relation == Diverged)
 }
 
-// isDrill reports a restore that has served at other addresses than the node's etcd.
-func (a *Account) isDrill(d *Dir) bool {
-	if d.InUse || d == a.Meant || !d.Restored() || d.Pending() || a.Manifest == nil {
+// ofAnotherEtcd reports the directory of a restore drill or of a second etcd: it has served at other addresses
+// than the node's own, and no control plane has written to it there.
+func (a *Account) ofAnotherEtcd(d *Dir) bool {
+	if d.InUse || d == a.Meant || d.Pending() || len(a.clientURLs) == 0 || len(d.Members()) == 0 || a.servedHere(d) {
 		return false
 	}
-	own, _ := a.Manifest.Setting("advertise-client-urls")
-	members := d.Members()
-	unwritten := d.RestoredAt.IsZero() || !d.LastWrite().After(d.RestoredAt)
-	return unwritten && len(members) == 1 && own.Value != "" && !own.Dynamic && !slices.ContainsFunc(own.List(), func(u string) bool { return slices.Contains(members[0].ClientURLs, u) })
+	if d.Restored() && !d.RestoredAt.IsZero() {
+		return !d.LastWrite().After(d.RestoredAt)
+	}
+	return d.Store != nil && d.Cluster == ""
+}
+
+// servedHere reports that a member has published the node's client URL in a directory.
+func (a *Account) servedHere(d *Dir) bool {
+	return slices.ContainsFunc(d.Members(), func(m etcdstore.Member) bool {
+		return slices.ContainsFunc(m.ClientURLs, func(u string) bool { return slices.Contains(a.clientURLs, u) })
+	})
 }
 
 // replaces reports a restore that has taken the place of older data, in which nobody has changed an object since.
@@ -183,9 +193,9 @@ func (a *Account) PendingRestore() *Dir {
 	})
 }
 
-// RestoreBegan is a time before which the restore in use did not serve. It is zero without one, or if that is not known.
-func (a *Account) RestoreBegan() time.Time {
-	if !a.Used.Restored() || a.Used.Pending() {
+// ReplacedAt is when the restore in use was made, if it serves in the place of data that the node still has. Else it is zero.
+func (a *Account) ReplacedAt() time.Time {
+	if a.Used.Pending() || first(a.Dirs, func(d *Dir) bool { return d.GivenUp }) == nil {
 		return time.Time{}
 	}
 	return a.Used.RestoredAt

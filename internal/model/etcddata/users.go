@@ -8,6 +8,7 @@ import (
 	"coldplane/analyze/cri"
 	"coldplane/analyze/etcddb"
 	"coldplane/analyze/etcddir"
+	"coldplane/analyze/etcdservice"
 	"coldplane/analyze/kubeadm"
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
@@ -23,9 +24,18 @@ func (a *Account) findUsers(c *analyze.Ctx) {
 		a.Manifest = cmp.Or(m.Picked(staticpod.Etcd), parked)
 		a.Meant = a.meantBy(cmp.Or(m.Component(staticpod.Etcd), parked))
 	}
+	var advertised staticpod.Flag
+	if a.Manifest != nil {
+		advertised, _ = a.Manifest.Setting("advertise-client-urls")
+	} else if service := optional(etcdservice.OnNode, c); service != nil {
+		advertised, _ = service.Setting("advertise-client-urls")
+	}
+	if !advertised.Dynamic {
+		a.clientURLs = advertised.List()
+	}
 	// A directory that was renamed under the process keeps its lock, and the mount keeps the old name.
 	seen := optional(etcddb.CollectedOn, c)
-	if a.Running = first(a.Dirs, func(d *Dir) bool { return d.UsedBy == "" && seen.Locked(d.Dir) }); a.Running == nil {
+	if a.Running = first(a.Dirs, func(d *Dir) bool { return seen.Locked(d.Dir) && (d.InUse || a.servedHere(d)) }); a.Running == nil {
 		a.Running = a.At(mountedDataDir(optional(cri.OnNode, c)))
 	}
 }
