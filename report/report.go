@@ -123,7 +123,9 @@ type Verdict struct {
 	Collect    []Collect     `json:"collect"`
 	Control    string        `json:"control"`
 	UserPlane  string        `json:"userPlane"`
-	ChainName  string        `json:"chainName,omitempty"` // "C-03 bloat to NOSPACE"
+	// Starting says why Control is unknown: a machine has just booted, or the API server has just returned.
+	Starting  bool   `json:"starting,omitempty"`
+	ChainName string `json:"chainName,omitempty"` // "C-03 bloat to NOSPACE"
 	// Contributing are ids of findings that made the cause or its consequences
 	// more likely without being enough for them.
 	Contributing []string `json:"contributing,omitempty"`

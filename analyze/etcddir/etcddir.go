@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"coldplane/analyze"
+	"coldplane/analyze/cri"
 	"coldplane/analyze/etcdservice"
 	"coldplane/analyze/kubeadm"
 	"coldplane/analyze/staticpod"
@@ -25,7 +26,7 @@ import (
 type Dir struct {
 	Path     string // host path, as configured or found
 	Resolved string // after following links; Path when it does not exist
-	InUse    bool   // that of the manifest which the kubelet picks, or of one that was moved away to stop etcd
+	InUse    bool   // that of the manifest which the kubelet runs, or of one that was moved away to stop etcd
 	Known    bool   // the directory kubeadm remembers
 	UsedBy   string // the server or another static pod whose data it is, as of an etcd for Events
 	Err      error  // why it cannot be listed; nil when it can
@@ -114,7 +115,7 @@ var MaxDirs = bound.New("etcd-directories", 32, "etcd data directories of one no
 var OnNode = &analyze.Fact[Dirs]{
 	Name:  "etcddir.dirs",
 	Kinds: []bundle.Kind{bundle.KindDataDir},
-	Needs: []analyze.Need{staticpod.Manifests, staticpod.Parked, kubeadm.Cluster, etcdservice.OnNode},
+	Needs: []analyze.Need{staticpod.Manifests, staticpod.Parked, cri.OnNode, kubeadm.Cluster, etcdservice.OnNode},
 	Compute: func(c *analyze.Ctx) (Dirs, error) {
 		n := c.Node()
 		var out Dirs
@@ -131,7 +132,7 @@ var OnNode = &analyze.Fact[Dirs]{
 			return d
 		}
 		if m, err := staticpod.Manifests.Get(c); err == nil {
-			if pod := m.Picked(staticpod.Etcd); pod != nil {
+			if pod := inEffect(c, m); pod != nil {
 				if hp, wal := HostPaths(pod); hp != "" {
 					d := add(hp)
 					d.InUse = true
@@ -203,6 +204,39 @@ var OnNode = &analyze.Fact[Dirs]{
 		}
 		return out, nil
 	},
+}
+
+// inEffect returns the manifest that etcd was last started from, or nil. Of two files for one pod, the kubelet
+// picks the last by name at each scan and the edited one in between, so that only the traces of a start tell.
+func inEffect(c *analyze.Ctx, m *staticpod.Dir) *staticpod.Pod {
+	own, rival := m.Component(staticpod.Etcd), m.Rival(staticpod.Etcd)
+	if rival == nil {
+		return own
+	}
+	ownDir, _ := HostPaths(own)
+	rivalDir, _ := HostPaths(rival)
+	if runtime, err := cri.OnNode.Get(c); err == nil && ownDir != rivalDir {
+		if last := runtime.Newest(staticpod.Etcd); last != nil && last.Inspected {
+			if MountedBy(last) == rivalDir {
+				return rival
+			}
+			return own
+		}
+	}
+	if ownDir != "" && rivalDir != "" && list(c.Node(), rivalDir).Newest().Sub(list(c.Node(), ownDir).Newest()) > time.Minute {
+		return rival
+	}
+	return own
+}
+
+// MountedBy is the host path behind --data-dir of a container, or "".
+func MountedBy(c *cri.Container) string {
+	for _, m := range c.Mounts {
+		if slices.Contains(c.Command, "--data-dir="+m.Container) {
+			return m.Host
+		}
+	}
+	return ""
 }
 
 // configured returns the data directory of an etcd that no manifest describes: the

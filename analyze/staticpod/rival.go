@@ -1,8 +1,6 @@
 package staticpod
 
 import (
-	"cmp"
-
 	"coldplane/analyze"
 	"coldplane/bundle"
 )
@@ -32,9 +30,4 @@ func (d *Dir) JudgesOne(p *analyze.Pass, component string) {
 	if r := d.Rival(component); r != nil {
 		p.Unknown(bundle.KindManifests, p.Node(), bundle.Undecided, r.File().Name()+" defines the same pod and takes precedence, but only "+d.Component(component).File().Name()+" was checked")
 	}
-}
-
-// Picked returns the pod that the kubelet runs for a component: the Rival, if there is one. It is nil without any.
-func (d *Dir) Picked(component string) *Pod {
-	return cmp.Or(d.Rival(component), d.Component(component))
 }

@@ -21,7 +21,7 @@ wait:
 expect:
   reason: DuplicateManifest|DataDirEmpty
   choose: /var/lib/etcd-restore
-  plan: use-data-dir
+  plan: finish-restore
   afterwards:
     - run: kubectl get configmap deleted-by-mistake
     - run: test ! -e $manifests/etcd.yaml.bak

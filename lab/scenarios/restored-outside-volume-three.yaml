@@ -15,6 +15,6 @@ wait:
 expect:
   reason: DataOutsideHostPath
   mentions: ["/var/lib/etcd-restored"]
-  plan: restore-database
+  plan: use-data-dir
   afterwards:
     - until: test $(etcdctl member list | grep -c ', started, .*false$') = 3

@@ -1,6 +1,7 @@
 package dir
 
 import (
+	"cmp"
 	"path"
 	"slices"
 	"strings"
@@ -53,11 +54,12 @@ func dataDirMismatch(p *analyze.Pass) error {
 	if cfg.External() {
 		return p.NotApplicable("kubeadm-config specifies an external etcd")
 	}
-	pod := m.Picked(staticpod.Etcd)
+	pod := m.Component(staticpod.Etcd)
 	if pod == nil {
 		return config.Absent(p, staticpod.Etcd)
 	}
 	m.JudgesOne(p, staticpod.Etcd)
+	pod = cmp.Or(etcddata.Of(p).Manifest, pod)
 	if partly.EtcdSettings(p, pod.Setting) {
 		return nil
 	}

@@ -58,7 +58,10 @@ func processOlder(p *analyze.Pass) error {
 		t, backed := c.Changed(seenAt(p, now), files)
 		for _, u := range c.Users {
 			s, ok := starts[u.Process]
-			if !ok || t.Before(s.At.Add(slack)) {
+			if !ok || !t.After(s.At) {
+				continue
+			}
+			if _, rejected := refused(p, u.Process, t); t.Before(s.At.Add(slack)) && (!rejected || now.After(c.Cert().NotAfter)) {
 				continue
 			}
 			sev, effect := reload(c, s, now)

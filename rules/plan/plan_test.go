@@ -65,7 +65,7 @@ func TestPlan(t *testing.T) {
 		t.Errorf("steps %+v", s)
 	}
 	// kubeadm 1.36 leaves etcd at 3.6.8; the way to 3.7 goes over a safe patch.
-	if s := p.Stages[1].Steps; len(s) != 15 || !strings.Contains(s[1].Text, "at or above 3.6.11") || s[5].Node != "cp1" {
+	if s := p.Stages[1].Steps; len(s) != 16 || !strings.Contains(s[1].Text, "at or above 3.6.11") || s[4].Node != "cp3" || s[6].Node != "cp1" {
 		t.Errorf("steps %+v", s)
 	}
 	hand := 0

@@ -89,7 +89,7 @@ func joining(p *analyze.Pass, v *quorum.View, c *quorum.Cluster, m *quorum.Membe
 		return false
 	}
 	at, ok := m.Added(now, min(24*time.Hour, time.Duration(p.Param("joining")*float64(time.Minute)))) // every second is tried
-	if !ok || refusedSince(p, at) {
+	if takesQuorum := !m.Learner && len(c.Voters()) == 2; !ok || takesQuorum || refusedSince(p, at) {
 		return false
 	}
 	sev, what := report.Medium, msg.Text("It is a voting member, so it already counts toward quorum.")

@@ -51,7 +51,7 @@ func (c *cluster) repairOf(f *report.Finding) *repair {
 		return &repair{before: []action{renew{n}, clients}}
 	case f.Reason == reason.StaleCredential && n.pods.ControlPlane():
 		return &repair{before: []action{clients}}
-	case f.Reason == reason.DuplicateManifest && n.pods.Rival(string(f.Component)) != nil:
+	case f.Reason == reason.DuplicateManifest && n.pod(f.Component) != nil && n.pod(f.Component).File().Origin != f.Args.Path:
 		return &repair{blocks: f.Component, before: []action{moveAside{n, f.Args.Path}}}
 	case isParked(f):
 		return &repair{before: []action{placeManifests{node: n}}}
@@ -79,6 +79,9 @@ var refusedAtStart = []report.Reason{reason.UnknownFlag, reason.InvalidFlagValue
 // for which the plan would stop something that works and would not start again; or nil.
 func (c *cluster) unblock(p *plan) *report.Finding {
 	var before, after []action
+	for _, stopped := range ofType[stop](p.actions) {
+		c.withParked(stopped.node)
+	}
 	draft := c.draft(p)
 	for _, f := range c.findings() {
 		n, r := c.where(f), c.repairOf(f)
@@ -174,8 +177,7 @@ func (c *cluster) adapt(p *plan, a action) (_ action, ok bool) {
 		if p.stops(x.node) {
 			return nil, true
 		}
-		rival := x.node.pods.Rival(staticpod.Etcd)
-		return a, rival == nil || sameData(rival, x.node.pod(component.Etcd))
+		return a, x.node.pods.Rival(staticpod.Etcd) == nil || sameData(x.node.data.Manifest, x.node.pod(component.Etcd))
 	case placeManifests:
 		if slices.ContainsFunc(ofType[writeManifest](p.actions), func(o writeManifest) bool { return o.node == x.node }) {
 			return nil, true

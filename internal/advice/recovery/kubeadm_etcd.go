@@ -229,14 +229,15 @@ func initialCluster(peers []peer) string {
 
 func (s kubeadmScript) forceNew(n *node) bool {
 	dir := n.dataDir()
-	if _, already := n.etcdFlag("force-new-cluster"); dir == "" || already {
+	unforced, ok := s.editEtcd(n, nil)
+	if dir == "" || !ok {
 		return false
 	}
 	if !s.startEtcd(n, msg.Text("Back up the data directory and start etcd as a cluster of one member."), []report.Change{set("force-new-cluster", "true")},
 		s.stopped(n), "cp -aT "+shell.Quote(dir+"/member")+" "+shell.Quote(s.stamp.Aside(dir+"/member"))) {
 		return false
 	}
-	commands, c := s.launchEtcd(n, &edit{}), etcdHealthy
+	commands, c := s.launchEtcd(n, unforced), etcdHealthy
 	if n.service == nil {
 		commands = append(commands, stopContainers(s.listContainers(component.Etcd))...)
 		c.command = lacks(arguments(component.Etcd), "force-new-cluster=true") + " && " + c.command

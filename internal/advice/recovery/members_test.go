@@ -1,6 +1,7 @@
 package recovery_test
 
 import (
+	"bytes"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -34,9 +35,9 @@ func TestMemberPlans(t *testing.T) {
 		{"member-initial-cluster/cp[12]", "", `^: Collect cp3 .*coldplane collect`, ""},
 		{"member-initial-cluster/cp3", "", `^: Collect .* member list`, ""},
 		{"member-wiped-first/cp1", "", `^: Collect every node .* member list`, ""},
-		{"member-corrupt/cp2", "replace-member", `^cp[13]: [^\n]*assumes that etcd works on cp1, cp3`, ""},
-		{"wal-lost/cp1", "restore-database", `checked=passed\ncp1: Stop etcd.*snapshot restore /var/lib/etcd/member/snap/db .*--skip-hash-check`, `/var/backups`},
-		{"restored-outside-volume-three/cp?", "restore-database", `checked=passed\ncp1: Save a snapshot.*restore /var/lib/etcd-restored/member/snap/db .*member add cp2 .*member add cp3 `, ""},
+		{"member-corrupt/cp2", "replace-member", `^cp2: [^\n]*assumes that etcd works on cp1, cp3`, ""},
+		{"wal-lost/cp1", "restore-database", `checked=passed\ncp1: Confirm that etcd is still not healthy[^\n]*\ncp1: Stop etcd.*snapshot restore /var/lib/etcd/member/snap/db .*--skip-hash-check`, `/var/backups`},
+		{"restored-outside-volume-three/cp?", "use-data-dir", `cp1: Save a snapshot.*cp3: Stop etcd.*cp1: Mount /var/lib/etcd-restored .*cp3: Mount /var/lib/etcd-restored `, `member add`},
 		{"restored-outside-volume-three/cp[23]", "", `^: Collect cp1 `, ""},
 	} {
 		t.Run(c.input, func(t *testing.T) {
@@ -91,11 +92,25 @@ func TestAnUnreadDatabaseIsAskedFor(t *testing.T) {
 	}
 }
 
+// startInContainer gives etcd's manifest and its containers a data directory that no volume mounts.
+func startInContainer(t *testing.T, root string) {
+	t.Helper()
+	for _, file := range append(glob(t, root+"/crictl/inspect/*"), root+"/etc/kubernetes/manifests/etcd.yaml") {
+		b, err := os.ReadFile(file)
+		if err == nil {
+			err = os.WriteFile(file, bytes.ReplaceAll(b, []byte("--data-dir=/var/lib/etcd"), []byte("--data-dir=/data")), 0o600)
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+}
+
 // The data of a running etcd is only in its container, and its certificates have expired.
 func TestNoPlanEndsTheOnlyCopy(t *testing.T) {
 	root := unpacked(t, testdata+"corpus/certificates-expired/cp1.tar.zst")
 	expectAdvice(t, analyzed(t, time.Time{}, root), "renew-certificates", `crictl stop`, "")
-	replaceIn(t, filepath.Join(root, "etc/kubernetes/manifests/etcd.yaml"), "--data-dir=/var/lib/etcd", "--data-dir=/data")
+	startInContainer(t, root)
 	expectAdvice(t, analyzed(t, time.Time{}, root), "", `Do not restart etcd`, `crictl stop`)
 }
 
@@ -110,7 +125,7 @@ func TestDataOutsideTheVolumeIsNotGivenUpBlindly(t *testing.T) {
 	}
 	t.Run("what the container holds is not known", func(t *testing.T) {
 		root := node(t)
-		replaceIn(t, filepath.Join(root, manifest), "--data-dir=/var/lib/etcd", "--data-dir=/data")
+		startInContainer(t, root)
 		expectAdvice(t, analyzed(t, time.Time{}, root), "", `Do not restart etcd`, "")
 	})
 	t.Run("an emptyDir", func(t *testing.T) {

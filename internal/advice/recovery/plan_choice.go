@@ -131,7 +131,7 @@ func (c *cluster) contenders(n *node) (dirs []*etcddata.Dir, ok bool) {
 
 // servesFromContainer reports an etcd whose data ends with its container.
 func (c *cluster) servesFromContainer(n *node) bool {
-	return inContainer(n) && n.data.Running == nil && !n.is(component.Etcd, health.Down, health.Failing)
+	return inContainer(n) && n.data.Running == nil && !n.is(component.Etcd, health.Down) && !n.health.Of(component.Etcd).Restarting
 }
 
 // streamed is what the running etcd of a node gave the collector.

@@ -188,7 +188,7 @@ func removeDuplicate(c *cluster, root *report.Finding) *plan {
 			}
 			// The copy of etcd's manifest may name the data that is in use.
 			name := report.ComponentName(e.Pod.Component())
-			if own := n.pod(name); own != nil && own != e.Pod && (name != component.Etcd || sameData(own, e.Pod)) {
+			if own := n.pod(name); own != nil && own != e.Pod && (name != component.Etcd || sameData(own, e.Pod) || sameData(own, n.data.Manifest) && n.data.Settled()) {
 				p.actions, p.fixes, waits = append(p.actions, moveAside{n, f.Args.Path}), append(p.fixes, f), append(waits, await{n, name})
 			}
 		}

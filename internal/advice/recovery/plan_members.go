@@ -8,6 +8,7 @@ import (
 	"coldplane/analyze/etcdstore"
 	"coldplane/analyze/quorum"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/health"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
@@ -84,7 +85,7 @@ func byWeight(a, b *quorum.Cluster) int {
 }
 
 // replaceable are the reasons of a root cause for which a member may have to be replaced.
-var replaceable = slices.Concat(lostData, []report.Reason{reason.DataOutsideHostPath, reason.MemberMismatch, reason.MemberNotAdded})
+var replaceable = slices.Concat(lostData, []report.Reason{reason.DataOutsideHostPath, reason.MemberMismatch, reason.MemberNotAdded, reason.StaleMember})
 
 // broken are the nodes whose etcd cannot go on with its data, with the findings that say so.
 func (c *cluster) broken() (nodes []*node, findings []*report.Finding) {
@@ -92,6 +93,11 @@ func (c *cluster) broken() (nodes []*node, findings []*report.Finding) {
 		return nil, nil
 	}
 	findings = slices.DeleteFunc(c.findings(append(lostData, reason.DataOutsideHostPath, reason.MemberNotAdded)...), func(f *report.Finding) bool { return !f.Severity.AtLeast(report.High) })
+	for _, f := range c.grave(reason.StaleMember) {
+		if _, removed := f.Defect.(defect.UnusableMember); removed && f.Node != "" && c.node(f.Node).member == nil {
+			findings = append(findings, f)
+		}
+	}
 	return c.filter(func(n *node) bool {
 		return n.files != nil && slices.ContainsFunc(findings, func(f *report.Finding) bool {
 			switch f.Reason {
@@ -176,7 +182,7 @@ func replaceBroken(c *cluster, root *report.Finding) *plan {
 		return p
 	}
 	if len(broken) == 0 || via == nil || broken[0].member == nil && c.etcd.Sum().Voters == 1 || // two clusters of one: neither is a majority
-		root.Reason == reason.MemberMismatch && !slices.Contains(broken, c.where(root)) {
+		slices.Contains(deadMember, root.Reason) && !slices.Contains(broken, c.where(root)) {
 		return nil
 	}
 	p := &plan{title: msg.Sprintf("Replace the etcd member on %s with a copy from the other members", names(broken)), fixes: findings}

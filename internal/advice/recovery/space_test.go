@@ -113,14 +113,15 @@ func TestSpacePlanLeavesOutWhatIsDone(t *testing.T) {
 
 func TestSpacePlanFailsWhileEtcdFills(t *testing.T) {
 	steps := analyzed(t, whenFull, alarmedWith(t, ofRunner(18, 1))).Verdict.Do
-	step := steps[len(steps)-2]
+	step := steps[len(steps)-1]
+	const controlPlaneWorks = `renewed() { :; }; api() { :; }; test() { [[ $2 == = ]] || builtin test "$@"; }; `
 	const programs = `checked=passed; within() { check; }; sleep() { size=$later; }; size=2000000
 etcdctl() { case $* in *status*) echo "[{\"dbSize\":9,\"dbSizeInUse\":$size}]";; *) echo "$alarm";; esac; }
 `
 	for setup, want := range map[string]bool{"later=2008192": true, "later=3000000": false, "later=1000000": false, "size= later=": false, "later=2000000 alarm=NOSPACE": false} {
-		bash := exec.Command(testenv.Tool(t, "bash"), "-c", programs+setup+"\n"+step.Command+"\n"+step.Check)
+		bash := exec.Command(testenv.Tool(t, "bash"), "-c", programs+setup+"\n"+step.Command+"\n"+controlPlaneWorks+step.Check)
 		bash.Env = []string{"PATH=" + pathWith(t, nil)}
-		if out, _ := bash.CombinedOutput(); strings.Contains(string(out), "steady") != want {
+		if out, _ := bash.CombinedOutput(); strings.Contains(string(out), "works") != want {
 			t.Errorf("%s: %s", setup, out)
 		}
 	}

@@ -72,7 +72,7 @@ func TestUnfinishedPlanGoesOn(t *testing.T) {
 
 func TestPlanOfAnEarlierReleaseGoesOn(t *testing.T) {
 	r := analyzed(t, time.Time{}, testenv.Shared(t, "faults3/after-plan/control-corrupt-database-after-power-cut.tar.zst"))
-	if r.Recovery == nil || r.Recovery.Plan != "rescue" || !strings.Contains(r.Recovery.Steps[1].Command, "crictl stop") {
+	if r.Recovery == nil || r.Recovery.Plan != "rescue" || !strings.Contains(r.Recovery.Steps[2].Command, "crictl stop") {
 		t.Errorf("%s\n%s", r.Verdict.Summary, commandsOf(r))
 	}
 }

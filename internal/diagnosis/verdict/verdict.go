@@ -9,6 +9,7 @@ import (
 	"coldplane/internal/advice/shell"
 	"coldplane/internal/diagnosis/cause"
 	"coldplane/internal/diagnosis/state"
+	"coldplane/internal/model/function"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -20,6 +21,7 @@ func Write(r *report.Report, now *state.Present, found cause.Result, rules []*an
 	v.Chain, v.Candidates, v.Collect = []report.ChainLink{}, []report.Candidate{}, collect(r, rules, p)
 	v.Control, v.UserPlane = planeOf(now.Control), planeOf(now.Workloads)
 	v.State, v.Incident, v.Claim = report.StateUndetermined, incidentState(r), found.Claim
+	inPhase(v, now.Functions)
 	switch {
 	case len(found.Roots) == 0:
 		if v.Control != report.PlaneDown && r.SeenWorking() {
@@ -36,6 +38,19 @@ func Write(r *report.Report, now *state.Present, found cause.Result, rules []*an
 	}
 	if v.State == report.StateUndetermined && v.Incident == report.IncidentOngoing {
 		v.Claim = report.ClaimNotFound
+	}
+}
+
+// inPhase words a control plane that does not work yet, in a phase in which that is normal. Beside a fault, waiting will not end it.
+func inPhase(v *report.Verdict, functions function.Set) {
+	switch {
+	case v.Control != report.PlaneUnknown || !slices.ContainsFunc(functions, func(s function.Status) bool { return s.Waiting }):
+	case v.Incident != report.IncidentOngoing:
+		v.Starting = true
+	case functions.Of(report.FunctionAPI).Waiting:
+		v.Control = report.PlaneDown
+	case functions.Of(report.FunctionAPI).State == report.FunctionWorking:
+		v.Control = report.PlaneDegraded
 	}
 }
 

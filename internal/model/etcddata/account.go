@@ -27,8 +27,9 @@ type Account struct {
 	Used *Dir
 	// Running is the directory of the process; nil if there is none, or the input does not show it.
 	Running *Dir
-	// Manifest is the one that the kubelet picks, or else one that was moved away; nil without any.
-	Manifest *staticpod.Pod
+	// Manifest is the one that etcd was last started from, and Picked the one that the kubelet's next scan
+	// takes. They may differ beside a copy. One that was moved away counts, and without any both are nil.
+	Manifest, Picked *staticpod.Pod
 	// Meant is another directory that an edit without effect names, such as one of a manifest that a copy hides; or nil.
 	Meant *Dir
 	// Kubeadm is the path in kubeadm-config, "" if that is not known.

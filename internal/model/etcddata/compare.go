@@ -46,6 +46,7 @@ func (d *Dir) Beyond(other *Dir) Difference {
 	}
 	if diff.CopiedAt = copiedAt(d.Log, other.Log); diff.CopiedAt > 0 && diff.Relation != Ahead {
 		diff.Relation = Diverged
+		diff.Counted = diff.Counted && d.Store.Meta.ConsistentIndex > diff.CopiedAt // else only the log has those writes
 	}
 	return diff
 }

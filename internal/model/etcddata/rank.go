@@ -49,7 +49,7 @@ func (a *Account) rank() {
 	a.Contenders = slices.DeleteFunc(slices.Clone(a.Contenders), func(d *Dir) bool { return a.obsolete(d, used) })
 	empty := slices.ContainsFunc(a.Contenders, func(d *Dir) bool { return used.EmptyBeside(d.Content) })
 	for _, d := range a.Contenders {
-		if !d.Pending() && !d.Damaged() && !used.wentOnWithout(d) {
+		if !d.Pending() && (d.Store == nil || d.Store.Clean()) && !used.wentOnWithout(d) {
 			a.Stranded = append(a.Stranded, d)
 		}
 	}
@@ -187,7 +187,7 @@ func (a *Account) PendingRestore() *Dir {
 	}
 	return first(a.Contenders, func(d *Dir) bool {
 		wentOn := func(o *Dir) bool {
-			return !o.Pending() && cmp.Or(o.LastWrite(), o.Modified()).Sub(d.Modified()) > time.Minute
+			return !o.Pending() && cmp.Or(o.LastWrite(), o.DB.ModTime).Sub(d.DB.ModTime) > time.Minute
 		}
 		return d.Pending() && d.Member() && (d.InUse || first(a.Contenders, wentOn) == nil)
 	})

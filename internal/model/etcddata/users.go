@@ -2,7 +2,6 @@ package etcddata
 
 import (
 	"cmp"
-	"slices"
 
 	"coldplane/analyze"
 	"coldplane/analyze/cri"
@@ -21,8 +20,12 @@ func (a *Account) findUsers(c *analyze.Ctx) {
 	}
 	if m := optional(staticpod.Manifests, c); m != nil {
 		parked := optional(staticpod.Parked, c)[staticpod.Etcd]
-		a.Manifest = cmp.Or(m.Picked(staticpod.Etcd), parked)
-		a.Meant = a.meantBy(cmp.Or(m.Component(staticpod.Etcd), parked))
+		own := cmp.Or(m.Component(staticpod.Etcd), parked)
+		a.Manifest, a.Picked = own, cmp.Or(m.Rival(staticpod.Etcd), own)
+		if a.DirOf(own) != a.Used {
+			a.Manifest = a.Picked
+		}
+		a.Meant = a.meantBy(own)
 	}
 	var advertised staticpod.Flag
 	if a.Manifest != nil {
@@ -38,6 +41,15 @@ func (a *Account) findUsers(c *analyze.Ctx) {
 	if a.Running = first(a.Dirs, func(d *Dir) bool { return seen.Locked(d.Dir) && (d.InUse || a.servedHere(d)) }); a.Running == nil {
 		a.Running = a.At(mountedDataDir(optional(cri.OnNode, c)))
 	}
+}
+
+// DirOf returns the directory on the host of a pod, which may be nil; or nil.
+func (a *Account) DirOf(pod *staticpod.Pod) *Dir {
+	if pod == nil {
+		return nil
+	}
+	dir, _ := etcddir.HostPaths(pod)
+	return a.At(dir)
 }
 
 // meantBy returns the unused directory that a pod, which may be nil, names on the host, or mistakes for a path of the host.
@@ -63,10 +75,8 @@ func mountedDataDir(runtime *cri.View) string {
 		return ""
 	}
 	for _, c := range runtime.Of(staticpod.Etcd) {
-		for _, m := range c.Mounts {
-			if c.State == cri.Running && c.Namespace == "kube-system" && slices.Contains(c.Command, "--data-dir="+m.Container) {
-				return m.Host
-			}
+		if c.State == cri.Running && c.Namespace == "kube-system" {
+			return etcddir.MountedBy(c)
 		}
 	}
 	return ""

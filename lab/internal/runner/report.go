@@ -18,6 +18,7 @@ type Report struct {
 		Claim    string
 		Incident string
 		Control  string
+		Starting bool
 		Headline string
 		Summary  string
 	}
@@ -29,7 +30,7 @@ type Report struct {
 	Findings        []Finding
 	Recovery        *Plan
 	LaterRecoveries []Plan
-	Choices         []Plan // in the place of Recovery
+	Choices         []Plan // Recovery is the first of them, or nil
 	Results         []struct{ Rule, Outcome, Detail string }
 
 	Screen string `json:"-"` // the default report
@@ -65,7 +66,7 @@ type Step struct {
 
 	WaitSeconds int
 	CheckWaits  bool
-	Gone        []string // the machines that the operator confirms to be gone for good
+	Confirm     struct{ Gone []string } // the machines that the operator confirms to be gone for good
 }
 
 func (f Finding) String() string {
@@ -99,6 +100,7 @@ func (r *Report) checkNoInternalError() error {
 }
 
 // choose makes the option that keeps a directory the report's plan. It does nothing without a choice.
+// Without a path, the plan that the report favors stays.
 func (r *Report) choose(path string) error {
 	var offered []string
 	for _, option := range r.Choices {
@@ -108,7 +110,7 @@ func (r *Report) choose(path string) error {
 		}
 		offered = append(offered, option.Keeps.Path)
 	}
-	if offered != nil {
+	if offered != nil && (path != "" || r.Recovery == nil) {
 		return fmt.Errorf("the report offers a choice of %q, and expect.choose is %q", offered, path)
 	}
 	return nil

@@ -38,10 +38,10 @@ func (o *operator) takeAdvice(ctx context.Context) error {
 
 // advised returns the plans of the last report in their order, with a choice answered by the intent.
 func (o *operator) advised() (plans []runner.Plan) {
-	if o.report.Recovery != nil {
-		plans = append(plans, *o.report.Recovery)
-	} else if len(o.report.Choices) > 0 {
+	if len(o.report.Choices) > 0 {
 		plans = append(plans, intentAfter(o.stages).choose(o.report.Choices, o.last().Stores))
+	} else if o.report.Recovery != nil {
+		plans = append(plans, *o.report.Recovery)
 	}
 	return append(plans, o.report.LaterRecoveries...)
 }
@@ -61,7 +61,7 @@ func (o *operator) awaited() []string {
 func presumedGone(plans []runner.Plan) (nodes []string) {
 	for _, p := range plans {
 		for _, s := range p.Steps {
-			nodes = append(nodes, s.Gone...)
+			nodes = append(nodes, s.Confirm.Gone...)
 		}
 	}
 	return nodes

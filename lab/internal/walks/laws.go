@@ -116,11 +116,14 @@ func falsePass(s stage) (found []string) {
 	return found
 }
 
+// starting is a status that fits while what is missing has all it needs to come up by itself.
+const starting = "starting"
+
 func falseStatus(s stage) (found []string) {
 	if s.Said.Headline == "" { // there is no report
 		return nil
 	}
-	if fitting := fittingStates(s.Probes); !slices.Contains(fitting, s.Said.Control) {
+	if fitting := fittingStates(s.Probes); !slices.Contains(fitting, s.Said.Control) && !(s.Said.Control == starting && s.Probes.rising()) {
 		found = append(found, fmt.Sprintf("the control plane is called %q, but is %s %q", s.Said.Control, strings.Join(fitting, " or "), s.Probes.failures()))
 	}
 	runs := func(n nodeProbe) bool { return n.Etcd }

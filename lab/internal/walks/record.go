@@ -71,6 +71,9 @@ func analyze(ctx context.Context, coldplane, dir string) (*runner.Report, *state
 		return &runner.Report{}, &statement{Errors: []string{err.Error()}}
 	}
 	said := &statement{Headline: verdict.Headline(&runner.Report{Text: report.Screen}), Control: report.Verdict.Control, Errors: report.InternalErrors()}
+	if report.Verdict.Starting {
+		said.Control = starting
+	}
 	if m := membersUp.FindStringSubmatch(report.Screen); m != nil {
 		said.MembersUp, _ = strconv.Atoi(m[1]) // digits
 	}

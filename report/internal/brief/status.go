@@ -18,6 +18,9 @@ import (
 func status(r *report.Report, say *words.Words, well bool) []string {
 	v := r.Verdict
 	out := []string{say.T("Control plane: %s", say.T(v.Control))}
+	if v.Starting {
+		out[0] = say.T("Control plane: %s", say.T("starting"))
+	}
 	if in, ok := report.Fact[report.Incident](r, report.FactIncident); ok && in.To.After(in.From) && v.Claim != report.ClaimWillFail {
 		out = append(out, say.T("Since: %s (%s)", clock(r, say, in.From, time.TimeOnly), say.Say(bundle.FormatDuration(in.To.Sub(in.From)))))
 		if edit := trigger(r, say, in.From); edit != "" {

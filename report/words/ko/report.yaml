@@ -364,3 +364,6 @@
 "A measurement ties it to that cause.": "측정 결과가 그 원인과의 연관을 보여 줍니다."
 "That cause always has this effect.": "그 원인이 있으면 반드시 생기는 결과입니다."
 "After a repair, run this again in a minute.": "방금 조치했다면 1분 뒤에 다시 실행하십시오."
+"starting": "시작 중"
+"Or, instead of that plan": "또는 위 계획 대신"
+"Option %d of %d": "선택지 %d/%d"

@@ -59,6 +59,8 @@ func usersOf(a *etcddata.Account, d *etcddata.Dir) (users []string) {
 		users = append(users, d.UsedBy)
 	case d.InUse && a.Manifest != nil:
 		users = append(users, a.Manifest.File().Name())
+	case d == a.DirOf(a.Picked):
+		users = append(users, a.Picked.File().Name())
 	case d.InUse:
 		users = append(users, "service")
 	}
