@@ -3,7 +3,6 @@ package upg
 import (
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"coldplane/analyze"
@@ -41,18 +40,19 @@ func newValues(p *analyze.Pass, n *bundle.Node, minor int) {
 		}
 		newFlags(p, n, c, pod, minor)
 		for _, e := range c.Configured {
-			if ofFlags := e.Kind == render.FlagChange || e.Kind == render.ProbeChange; !ofFlags && !drift.HarmlessMount(pod, e) && !(strings.HasSuffix(e.Item, " etcd-data") && keepsDataDir(c, pod)) && !elsewhere(p, c.Name, e) {
+			if ofFlags := e.Kind == render.FlagChange || e.Kind == render.ProbeChange; !ofFlags && !drift.HarmlessMount(pod, e) && !renamesDataDir(c, pod, e.Item) && !elsewhere(p, c.Name, e) {
 				unproven(p, n, running.InKubeadm, msg.Plain(c.Name+" "+e.Item))
 			}
 		}
 	}
 }
 
-// keepsDataDir reports that etcd stays on its directory of the host, whatever that is called in the container.
-func keepsDataDir(c *drift.Component, after *staticpod.Pod) bool {
+// renamesDataDir reports a changed item that only gives etcd's directory of the host another name in the container.
+func renamesDataDir(c *drift.Component, after *staticpod.Pod, item string) bool {
 	now, _ := etcddir.HostPaths(c.Pod)
 	next, _ := etcddir.HostPaths(after)
-	return now != "" && now == next
+	inside, _ := after.Setting("data-dir")
+	return now != "" && now == next && (item == "--data-dir" || item == "mount "+inside.Value)
 }
 
 // elsewhere reports that a component has on another node what an edit gives it.
@@ -74,7 +74,7 @@ func newFlags(p *analyze.Pass, n *bundle.Node, c *drift.Component, after *static
 		if t.Kind != running.FlagToken || !patched && !configured || inUse(live, t) || hasRefusedPart(written, t, minor) {
 			continue
 		}
-		if t.Name == "data-dir" && keepsDataDir(c, after) {
+		if renamesDataDir(c, after, "--"+t.Name) {
 			continue
 		}
 		source := msg.Plain(running.InKubeadm)

@@ -76,7 +76,7 @@ func listens(n *node) string {
 
 // ask adds a step whose command or check uses etcdctl against a member.
 func (s *script) ask(member *node, text msg.Text, c check, commands ...string) bool {
-	if c == etcdHealthy && s.plan.stalledBy != nil {
+	if c == etcdHealthy && s.plan.stalledBy != "" {
 		c = etcdAnswers
 	}
 	if c == etcdAnswers && member.is(component.Etcd, health.Down) && !s.mayHaveQuorum(member) {

@@ -3,6 +3,7 @@ package recovery
 import (
 	"slices"
 
+	"coldplane/analyze/etcdstore"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/health"
 	"coldplane/internal/model/reason"
@@ -60,7 +61,7 @@ func (c *cluster) fit(p *plan) (steps []report.Step, obstacle *report.Finding) {
 			return nil, f
 		}
 		c.confirmFirst(p)
-		if p.stalledBy = c.outlasting(p); p.stalledBy != nil {
+		if p.stalledBy = c.outlasting(p); p.stalledBy != "" {
 			p.actions = slices.DeleteFunc(p.actions, needsAPI)
 		}
 	}
@@ -81,8 +82,13 @@ func (c *cluster) covers(p *plan, f *report.Finding) bool {
 	return c.follows(f, c.root()) || slices.ContainsFunc(p.fixes, func(cause *report.Finding) bool { return c.follows(f, cause) })
 }
 
-// outlasting returns a fault that keeps the API from working after a plan, or nil.
-func (c *cluster) outlasting(p *plan) *report.Finding {
+// outlasting names the rule or alarm of a fault that keeps the API from working after a plan, or returns "".
+func (c *cluster) outlasting(p *plan) string {
+	for _, a := range ofType[useData](p.actions) { // no finding is about an alarm in unused data
+		if a.from.Store != nil && slices.ContainsFunc(a.from.Store.Alarms, func(x etcdstore.Alarm) bool { return x.Type == "NOSPACE" }) {
+			return "NOSPACE"
+		}
+	}
 	otherData := slices.ContainsFunc(ofType[useData](p.actions), func(a useData) bool { return !a.from.InUse }) || slices.ContainsFunc(p.actions, func(a action) bool {
 		return hazardsOf(a).Hazard == report.RestoresBackup
 	})
@@ -91,9 +97,9 @@ func (c *cluster) outlasting(p *plan) *report.Finding {
 		faults = append(faults, c.grave(reason.DataCorrupt, reason.DataDirEmpty)...)
 	}
 	if i := slices.IndexFunc(faults, func(f *report.Finding) bool { return !c.covers(p, f) }); i >= 0 && !otherData {
-		return faults[i]
+		return faults[i].Rule
 	}
-	return nil
+	return ""
 }
 
 func needsAPI(a action) bool {

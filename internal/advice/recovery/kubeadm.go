@@ -131,7 +131,7 @@ func (s kubeadmScript) probe(n *node, c report.ComponentName) check {
 	case component.ControllerManager:
 		return local("10257")
 	case component.APIServer:
-		if s.plan.stalledBy != nil { // it cannot become ready
+		if s.plan.stalledBy != "" { // it cannot become ready
 			return exists(path.Join(s.manifests(n), staticpod.APIServer+".yaml"))
 		}
 		server := "" // the kubeconfig may name a load balancer, or a virtual IP that needs this API server

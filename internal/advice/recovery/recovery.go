@@ -39,7 +39,7 @@ type plan struct {
 
 	// These come from fitting it to the report.
 	etcdFlags map[*node][]report.Change // without which an etcd that it stops would not start again
-	stalledBy *report.Finding           // that keeps the API down after it
+	stalledBy string                    // what keeps the API down after it
 	withheld  bool                      // another finding makes it unsafe
 }
 

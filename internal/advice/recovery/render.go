@@ -92,7 +92,7 @@ func render(c *cluster, p *plan) []report.Step {
 		return nil
 	}
 	d := kubeadmScript{s}
-	if p.stalledBy == nil && d.atOnce(actions) {
+	if p.stalledBy == "" && d.atOnce(actions) {
 		return s.steps
 	}
 	for _, a := range actions {
@@ -103,8 +103,8 @@ func render(c *cluster, p *plan) []report.Step {
 	if len(s.steps) == 0 {
 		return nil
 	}
-	if last := &s.steps[len(s.steps)-1]; p.stalledBy != nil {
-		*last = look.With(msg.Sentences(cmp.Or(last.Message, msg.Plain(last.Text)), msg.Sprintf("The control plane does not work until %s is fixed too. Collect and analyze again for that plan.", p.stalledBy.Rule)), *last)
+	if last := &s.steps[len(s.steps)-1]; p.stalledBy != "" {
+		*last = look.With(msg.Sentences(cmp.Or(last.Message, msg.Plain(last.Text)), msg.Sprintf("The control plane does not work until %s is fixed too. Collect and analyze again for that plan.", p.stalledBy)), *last)
 	} else if s.mayHaveQuorum() {
 		s.verify(actions)
 	}
