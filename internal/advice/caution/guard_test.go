@@ -111,3 +111,12 @@ func marksHazard(n ast.Node) bool {
 	}
 	return false
 }
+
+func TestNothingIsDestroyedWithoutACause(t *testing.T) {
+	read := report.Step{Text: "Read the log."}
+	r := &report.Report{Findings: []report.Finding{{Fix: []report.Step{read, caution.CheckQuorum, {Text: "Remove it.", Hazard: report.RemovesMember}, {Text: "Join it again."}}}}}
+	caution.WithoutCause(r)
+	if got := r.Findings[0].Fix; len(got) != 2 || got[0] != read || !strings.HasPrefix(got[1].Text, "Leave etcd's members") {
+		t.Errorf("%+v", got)
+	}
+}

@@ -72,7 +72,7 @@ func (s kubeadmScript) confirmFault(a confirmFault) bool {
 	case a.listed != "" && answers:
 		asked = append(asked, "etcdctl member list | grep "+shell.Quote(a.listed))
 		claims = append(claims, msg.Text("the member is still listed as it was"))
-	case s.wasUnhealthy(n):
+	case s.wasUnhealthy(n, answers):
 		conditions = append(conditions, "[[ $(curl -s -m 10 --noproxy '*' -o /dev/null -w '%{http_code}' "+healthPage(n)+") =~ ^(000|503)$ ]]")
 		claims = append(claims, msg.Text("etcd is still not healthy"))
 	case n.is(component.Etcd, health.Up) && answers:
@@ -101,12 +101,19 @@ func (s kubeadmScript) confirmFault(a confirmFault) bool {
 	return s.add(n, text, confirmed)
 }
 
-// wasUnhealthy reports that the evidence shows a node's etcd down or without quorum.
-func (c *cluster) wasUnhealthy(n *node) bool {
-	if n.files == nil || n.member != nil && n.member.Life == quorum.Alive || c.streamed(n).Store != nil && (n.member == nil || !n.member.Alone) {
+// wasUnhealthy reports that the evidence shows a node's etcd down, without quorum, or silent although its certificates are valid.
+func (c *cluster) wasUnhealthy(n *node, validCertificates bool) bool {
+	switch {
+	case n.health == nil, n.member != nil && n.member.Life == quorum.Alive:
 		return false
+	case n.member != nil && n.member.Alone:
+		return true
+	case c.streamed(n).Store != nil:
+		return false
+	case n.is(component.Etcd, health.Down), n.health.Of(component.Etcd).Restarting:
+		return true
 	}
-	return n.is(component.Etcd, health.Down) || n.health != nil && n.health.Of(component.Etcd).Restarting || n.member != nil && n.member.Alone
+	return validCertificates && (n.is(component.Etcd, health.Failing) || n.member != nil && n.member.Life == quorum.Silent && n.member.Home() == n.files)
 }
 
 // healthPage are curl's arguments for the health of a node's etcd.

@@ -51,6 +51,12 @@ func checkAdvice(t *testing.T, name string, asOf time.Time, inputs ...string) {
 		for _, fault := range slices.Concat(impossibleSteps(r), contradictions(r), outsideTheFrame(r), checksThatPassAlone(t, r)) {
 			t.Error(fault)
 		}
+		for _, option := range r.Alternatives() {
+			r.Recovery = &option
+			for _, fault := range slices.Concat(outsideTheFrame(r), checksThatPassAlone(t, r)) {
+				t.Errorf("%s: %s", option.Title, fault)
+			}
+		}
 	})
 }
 
@@ -73,7 +79,7 @@ func TestSlowAdviceOnTestdata(t *testing.T) {
 }
 
 func TestSlowAdviceOnSharedCases(t *testing.T) {
-	for _, dir := range []string{"advice", "cases", "faults", "field", "lab", "real", "threads"} {
+	for _, dir := range []string{"advice", "cases", "faults", "faults4", "field", "lab", "real", "threads"} {
 		for _, input := range glob(t, testenv.Shared(t, dir)+"/*") {
 			stem, archive := strings.CutSuffix(input, ".tar.zst")
 			file := stem + ".expected.json"

@@ -27,6 +27,7 @@ type etcd struct {
 	stopped map[string]bool // by a step
 	started map[string]bool // by a step; it answers no client before it has had quorum
 	inPod   map[string]bool // the node's etcdctl is crictl exec
+	apart   map[string]bool // it runs, but as another cluster
 }
 
 func (e *etcd) quorum() bool {
@@ -50,7 +51,7 @@ func (e *etcd) run(s report.Step, line string) (fault string) {
 		return ""
 	}
 	switch {
-	case e.inPod[n] && e.down[n] && callsEtcd.MatchString(line):
+	case e.inPod[n] && e.down[n] && (e.stopped[n] || !e.apart[n]) && callsEtcd.MatchString(line):
 		fault = "runs etcdctl in a container that is down"
 	case !e.quorum() && (needsQuorum.MatchString(line) || e.started[n] && callsEtcd.MatchString(line)):
 		fault = "needs quorum"
@@ -80,10 +81,13 @@ func impossibleSteps(r *report.Report) (faults []string) {
 	if r.Recovery == nil {
 		return nil
 	}
-	e := &etcd{map[string]bool{}, map[string]bool{}, map[string]bool{}, map[string]bool{}, map[string]bool{}}
+	e := &etcd{map[string]bool{}, map[string]bool{}, map[string]bool{}, map[string]bool{}, map[string]bool{}, map[string]bool{}}
 	q, _ := report.Fact[report.Quorum](r, report.FactQuorum)
 	for _, n := range q.Nodes {
 		e.voters[n.Node], e.down[n.Node] = true, n.State == report.Dead
+	}
+	for _, f := range r.Findings {
+		e.apart[f.Node] = e.apart[f.Node] || f.Rule == "RST101" && f.Severity == report.Critical
 	}
 	for i, s := range r.Recovery.Steps {
 		for _, line := range append(strings.Split(s.Command, " &&\n"), s.Check) {

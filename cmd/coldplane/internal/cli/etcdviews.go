@@ -25,6 +25,9 @@ revision that differs. The hashes are computed at the highest revision that most
 members share, with the same compaction. A database that shares no revision with
 the others is not compared.
 
+For a node, also list each data directory and snapshot: where it came from, how it
+compares with the directory that etcd is configured with, and who uses it.
+
 ` + etcdExitHelp,
 		Example: "  coldplane etcd status snapshot.db\n  coldplane etcd status cp1.tar.zst cp2.tar.zst cp3.tar.zst",
 		Args:    cobra.MinimumNArgs(1),

@@ -46,7 +46,7 @@ func (j *Judge) OfCrash(c report.ComponentName, runs process.Runs, erring bool) 
 	switch r := (restart{j, c, prev, run, prev.Words()}); {
 	case j.Serving && r.servesNow(), j.Serving && !erring && r.disproved():
 		return Repaired
-	case j.Serving && !erring && !r.inLoop(runs.Restarts()) && r.interrupted() && r.competes():
+	case j.Serving && !erring && (!r.inLoop(runs.Restarts()) || r.podWasStopped()) && r.interrupted() && r.competes():
 		return Passed
 	case prev.Crashed() && !r.gotPast(runs.Restarts()):
 		return Pending
@@ -82,6 +82,12 @@ func (r restart) inLoop(restarts int) bool {
 	const backOff = 20 * time.Second
 	timed := r.prev.Container != nil && !r.prev.Container.FinishedAt.IsZero() && !r.run.Began().IsZero()
 	return restarts >= loop && (!timed || r.run.Began().Sub(r.prev.EndedAt()) >= backOff)
+}
+
+// podWasStopped reports a run in a new sandbox, as after its manifest was moved away. The pause before it was no back-off.
+func (r restart) podWasStopped() bool {
+	prev, run := r.prev.Container, r.run.Container
+	return prev != nil && run != nil && prev.Sandbox != "" && run.Sandbox != "" && prev.Sandbox != run.Sandbox
 }
 
 // interrupted reports that nothing shows the run before to have failed by itself. It was killed, or its

@@ -234,7 +234,6 @@
 "etcd's revision went back from %d to %d without a revision bump. etcd loaded the higher revision at %s and the lower one at %s.": "etcd의 리비전이 revision bump 없이 %d에서 %d(으)로 되돌아갔습니다. etcd는 높은 리비전을 %s에, 낮은 리비전을 %s에 로드했습니다."
 "The control plane and the kubelets in the input were restarted since then, but other watch clients may not have been.": "그 뒤 입력에 있는 컨트롤 플레인과 kubelet은 재시작되었지만 다른 watch 클라이언트는 재시작되지 않았을 수 있습니다."
 "etcd was restored to an older revision without a revision bump. The current database is at revision %d, but the one in %s was at %d. Evidence of the restore: %s.": "etcd가 revision bump 없이 이전 리비전으로 복원되었습니다. 현재 데이터베이스의 리비전은 %d이지만 %s의 데이터베이스는 %d이었습니다. 복원의 근거: %s."
-"the member lists differ": "멤버 목록이 서로 다름"
 "etcd was restored at %s.": "etcd는 %s에 복원되었습니다."
 "etcd was restored on %s at %s.": "etcd는 %s에서 %s에 복원되었습니다."
 "%s was not restarted after the etcd restore. It has been running since %s.": "etcd 복원 뒤 %s이(가) 재시작되지 않았습니다. %s부터 실행 중입니다."

@@ -17,7 +17,6 @@
 "Set the old data aside and start etcd on the restored data.": "이전 데이터를 옮겨 두고 복원한 데이터로 etcd를 시작하십시오."
 "Stop etcd and the control plane on this node. Running workloads are not affected.": "이 노드의 etcd와 컨트롤 플레인을 중지하십시오. 실행 중인 워크로드에는 영향이 없습니다."
 "Start the rest of the control plane.": "나머지 컨트롤 플레인을 시작하십시오."
-"Mount %s into the etcd pod and start etcd on it. The data in the old directory is renamed, so that nothing starts on it.": "%s을(를) etcd 파드에 마운트하고 그 데이터로 etcd를 시작하십시오. 이전 디렉터리의 데이터는 쓰이지 않도록 이름이 바뀝니다."
 "Restore the snapshot of %s into a new directory. Nothing that is in use changes yet.": "%s의 스냅샷을 새 디렉터리에 복원하십시오. 사용 중인 것은 아직 바뀌지 않습니다."
 "Back up the data directory and start etcd as a cluster of one member.": "데이터 디렉터리를 백업하고 etcd를 멤버가 하나인 클러스터로 시작하십시오."
 "Remove --force-new-cluster again. Otherwise every restart of etcd removes the other members.": "--force-new-cluster를 다시 제거하십시오. 그러지 않으면 etcd가 재시작할 때마다 다른 멤버가 제거됩니다."

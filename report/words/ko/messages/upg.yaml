@@ -372,7 +372,6 @@
 "kubeadm 1.%d no longer has the feature gate %s in kubeadm-config. The upgrade ignores it, but commands that take the configuration with --config reject it.": "kubeadm 1.%d에는 kubeadm-config의 기능 게이트 %s이(가) 더는 없습니다. 업그레이드는 이를 무시하지만, --config로 설정을 받는 명령은 거부합니다."
 "%s is older than the current version %s. Choose a newer target version.": "%s은(는) 현재 버전 %s보다 낮습니다. 더 새로운 대상 버전을 지정하십시오."
 "The input does not show the cluster's version, so the next one is unknown. Pass the bundles of the control plane, or name a version with --target.": "입력에 클러스터의 버전이 나타나지 않아 다음 버전을 알 수 없습니다. 컨트롤 플레인의 번들을 전달하거나 --target으로 버전을 지정하십시오."
-"Take a snapshot of etcd on one healthy member and copy it off the node. This needs crictl, from the package cri-tools.": "정상인 멤버 하나에서 etcd 스냅샷을 만들어 노드 밖으로 복사하십시오. cri-tools 패키지의 crictl이 필요합니다."
 "Check that this prints cgroup2fs on the workers that were not collected: %s. With cgroup v1, the new kubelet starts only if failCgroupV1 is false.": "수집되지 않은 워커에서 이 명령이 cgroup2fs를 출력하는지 확인하십시오: %s. cgroup v1에서는 failCgroupV1이 false일 때만 새 kubelet이 시작됩니다."
 "The cluster already runs %s: there is nothing to upgrade, and a downgrade to %s is not supported.": "클러스터가 이미 %s을(를) 실행하고 있어 업그레이드할 것이 없으며, %s(으)로의 다운그레이드는 지원되지 않습니다."
 "The cluster can be upgraded to %s, with warnings.": "클러스터를 %s(으)로 업그레이드할 수 있지만 경고가 있습니다."

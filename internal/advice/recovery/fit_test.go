@@ -1,0 +1,92 @@
+package recovery_test
+
+import (
+	"errors"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"coldplane/internal/tools/testenv"
+)
+
+func writeIn(t *testing.T, root, file, content string) {
+	t.Helper()
+	file = filepath.Join(root, file)
+	if err := errors.Join(os.MkdirAll(filepath.Dir(file), 0o700), os.WriteFile(file, []byte(content), 0o600)); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// The plan for expired certificates stops the kubelet, which runs.
+func TestPlanRepairsWhatBlocksAStart(t *testing.T) {
+	const config, flags = "/var/lib/kubelet/config.yaml", "/var/lib/kubelet/kubeadm-flags.env"
+	for name, c := range map[string]struct {
+		edits           [][3]string
+		plan, want, not string
+	}{
+		"nothing": {nil, "renew-certificates", `systemctl stop kubelet`, `swapoff|CONTAINER_RUNTIME_ENDPOINT`},
+		"swap": {[][3]string{{config, "failSwapOn: false", "failSwapOn: true"}, {"/host/node.json", `"swaps": []`, `"swaps": [{"device": "/swap.img"}]`}},
+			"renew-certificates", `swapoff -a.*systemctl stop kubelet`, `(?s)stop kubelet.*swapoff`},
+		"a removed flag":                {[][3]string{{flags, `="`, `="--network-plugin=cni `}}, "renew-certificates", `Remove --network-plugin.*systemctl stop kubelet`, `(?s)stop kubelet.*network-plugin`},
+		"a flag without a known repair": {[][3]string{{flags, `="`, `="--nothing-like-it=1 `}}, "", `^: Fix STA203 first`, `systemctl`},
+		"another runtime":               {[][3]string{{config, "/var/run/containerd/containerd.sock", "/var/run/cri-dockerd.sock"}}, "renew-certificates", `export CONTAINER_RUNTIME_ENDPOINT=unix:///var/run/cri-dockerd.sock.*crictl stop`, ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			root := unpacked(t, testdata+"corpus/certificates-expired/cp1.tar.zst")
+			for _, e := range c.edits {
+				replaceIn(t, root+e[0], e[1], e[2])
+			}
+			expectAdvice(t, analyzed(t, time.Time{}, root), c.plan, c.want, c.not)
+		})
+	}
+}
+
+func TestKubeadmGetsThePatches(t *testing.T) {
+	root := unpacked(t, testdata+"corpus/kubelet-config-lost/cp1.tar.zst")
+	writeIn(t, root, "etc/kubernetes/patches/kubeletconfiguration.yaml", "maxPods: 200\n")
+	expectAdvice(t, analyzed(t, time.Time{}, root), "kubelet-config", `phase kubelet-config --patches /etc/kubernetes/patches`, "")
+}
+
+func TestPlansAfterAttemptedRepairs(t *testing.T) {
+	for _, c := range []struct{ input, plan, want, not string }{
+		{"restored-into-new-directory", "align-kubeadm-config", `member update.*Restart kube-controller-manager.*--etcd-data-dir /var/lib/etcd-restore`, `Stop etcd|etcd\.yaml`},
+		{"reset-half-restored", "restore-snapshot", `Confirm that.*Stop etcd.*kubelet-start.*kubeconfig kubelet.*start etcd on the restored.*phase kubelet-config`, ""},
+	} {
+		expectAdvice(t, analyzed(t, time.Time{}, testdata+"corpus/"+c.input), c.plan, c.want, c.not)
+	}
+}
+
+func TestUnknownIntentIsAChoice(t *testing.T) {
+	r := analyzed(t, time.Time{}, testdata+"corpus/kubeadm-reverts-moved-data-dir")
+	if r.Recovery != nil || len(r.Choices) != 2 {
+		t.Fatalf("%d choices: %s", len(r.Choices), r.Verdict.Summary)
+	}
+	for i, want := range [][2]string{{"/var/lib/etcd", "loses what only /data/etcd has"}, {"/data/etcd", "only /var/lib/etcd has"}} {
+		if x := r.Choices[i]; x.Keeps.Path != want[0] || !strings.Contains(x.Loses, want[1]) {
+			t.Errorf("option %d keeps %s: %s", i+1, x.Keeps.Path, x.Loses)
+		}
+	}
+}
+
+func TestAbandonedMembersAreStoppedFirst(t *testing.T) {
+	r := analyzed(t, time.Time{}, testenv.Shared(t, "faults4/three-forced-then-peers-return.tar.zst"))
+	expectAdvice(t, r, "finish-new-cluster", `cp2: Stop etcd.*cp3: Stop etcd.*cp1: Edit .*member add cp2 .*member add cp3 `, "")
+	if last := r.Verdict.Do[len(r.Verdict.Do)-1].Check; strings.Count(last, "--server") != 3 {
+		t.Errorf("the last check leaves a node out: %s", last)
+	}
+}
+
+func TestConfirmationStopsThePlanOfAMemberThatWorksAgain(t *testing.T) {
+	step := analyzed(t, time.Time{}, testdata+"corpus/corrupt-database").Verdict.Do[1]
+	for status, want := range map[string]string{"000": "confirmed\npassed\n", "503": "confirmed\npassed\n", "200": "\n"} {
+		bash := exec.Command(testenv.Tool(t, "bash"), "-c", "checked=passed; curl() { echo "+status+"; }\n"+step.Check+"\necho $checked")
+		bash.Env = []string{"PATH=" + pathWith(t, nil)}
+		if out, _ := bash.CombinedOutput(); string(out) != want {
+			t.Errorf("HTTP %s: %q, want %q", status, out, want)
+		}
+	}
+}
