@@ -240,6 +240,7 @@ func (r *run) etcd(ctx context.Context, s *sink) error {
 	s.json(hostfacts.EtcdFactsPath, facts)
 	if cm != nil && cm.found() {
 		r.configured.Store(cm)
+		r.noteConfiguredDir(s, cm.yaml())
 		s.add(archive.Entry{Path: kubeadmConfigPath, Treatment: archive.Redacted, Rule: "configuration, from etcd"}, cm.yaml())
 	}
 	return ctx.Err()

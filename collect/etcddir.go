@@ -19,6 +19,7 @@ import (
 	"coldplane/bundle/decode/walframe"
 	"coldplane/bundle/hostfacts"
 	"coldplane/bundle/redact"
+	"coldplane/internal/text/lazyregexp"
 )
 
 // A dataDir is an etcd data directory of this node.
@@ -105,6 +106,20 @@ func servedDir(own []dataDir, member uint64) string {
 		}
 	}
 	return ""
+}
+
+var configuredDir = lazyregexp.New(`(?m)^\s+dataDir: "?(/[^\s"]+)`)
+
+// noteConfiguredDir records that the directory which kubeadm-config names has no member, if no listing covers it.
+func (r *run) noteConfiguredDir(s *sink, config []byte) {
+	m := configuredDir.FindSubmatch(config)
+	if m == nil || slices.Contains(r.paths.dataDirs, path.Clean(string(m[1]))) {
+		return
+	}
+	member := path.Join(string(m[1]), "member")
+	if _, err := r.root.stat(member); errors.Is(err, fs.ErrNotExist) {
+		s.setNoDir(member)
+	}
 }
 
 // recordDB notes a database that is not copied.

@@ -86,6 +86,7 @@ func dataDirMismatch(p *analyze.Pass) error {
 	}
 	dirs, err := etcddir.OnNode.Try(p, p.Node())
 	remembered := dirs.At(want)
+	_, noMember := p.Node().Stat(want + "/member")
 	switch {
 	case err != nil || remembered == nil:
 	case remembered.Err == nil && remembered.DB != nil:
@@ -103,6 +104,9 @@ func dataDirMismatch(p *analyze.Pass) error {
 			fix = slices.Insert(fix, 0, look.Host(msg.Sprintf("Check that %s has etcd's data. If it has none, set the hostPath of the volume %s back to %s, and skip the other steps.", live, mount.Volume, want),
 				"ls -l "+shell.Quote(live+"/member/snap/db")))
 		}
+	case !bundle.IsAbsent(remembered.Err) && bundle.IsAbsent(noMember):
+		sev = report.Critical
+		what = msg.Sprintf("%s has no etcd data, so the next kubeadm upgrade will start etcd without any.", want)
 	case bundle.IsAbsent(remembered.Err):
 		sev = report.Critical
 		what = msg.Sprintf("%s does not exist, so the next kubeadm upgrade will fail when it backs up that directory.", want)

@@ -89,7 +89,9 @@ func joining(p *analyze.Pass, v *quorum.View, c *quorum.Cluster, m *quorum.Membe
 		return false
 	}
 	at, ok := m.Added(now, min(24*time.Hour, time.Duration(p.Param("joining")*float64(time.Minute)))) // every second is tried
-	if takesQuorum := !m.Learner && len(c.Voters()) == 2; !ok || takesQuorum || refusedSince(p, at) {
+	// A cluster of one is down from the moment that it adds a voter.
+	tookQuorum := !m.Learner && len(c.Voters()) == 2 && slices.ContainsFunc(c.Voters(), func(o *quorum.Member) bool { return o != m && o.Life == quorum.Silent })
+	if !ok || tookQuorum || refusedSince(p, at) {
 		return false
 	}
 	sev, what := report.Medium, msg.Text("It is a voting member, so it already counts toward quorum.")

@@ -106,7 +106,7 @@ func (c *cluster) wasUnhealthy(n *node, validCertificates bool) bool {
 	switch {
 	case n.health == nil, n.member != nil && n.member.Life == quorum.Alive:
 		return false
-	case n.member != nil && n.member.Alone:
+	case n.member != nil && n.member.Alone && validCertificates:
 		return true
 	case c.streamed(n).Store != nil:
 		return false

@@ -5,6 +5,7 @@ import (
 
 	"coldplane/analyze/etcdstore"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/health"
 	"coldplane/internal/model/reason"
 	"coldplane/report"
@@ -29,6 +30,8 @@ func (c *cluster) lead(headline *report.Finding) *plan {
 				before = append(before, f)
 			case c.keeperOf(f) != nil && len(c.filter(c.hasEtcd)) > 1 && (onTheWay || headline.Component == component.Etcd):
 				before = slices.Insert(before, 0, f)
+			case splits(f) && c.repairOf(headline) != nil: // that repair alone would bring both clusters back
+				before = append(before, f)
 			case c.follows(f, headline) || c.where(f) != c.where(headline) || f.Reason == reason.ForceNewCluster:
 			case c.repairOf(headline) != nil && len(c.filter(c.hasEtcd)) == 1:
 				before = append(before, f)
@@ -49,6 +52,12 @@ func (c *cluster) lead(headline *report.Finding) *plan {
 	return nil
 }
 
+// splits reports a finding that the nodes have the data of several clusters.
+func splits(f *report.Finding) bool {
+	_, split := f.Defect.(defect.Split)
+	return split && f.Severity == report.Critical
+}
+
 // fit returns the steps of a plan after it has made room in it for all other findings. If one of them makes
 // the plan unsafe, it returns that in their place.
 func (c *cluster) fit(p *plan) (steps []report.Step, obstacle *report.Finding) {
@@ -57,8 +66,10 @@ func (c *cluster) fit(p *plan) (steps []report.Step, obstacle *report.Finding) {
 		return nil, f
 	}
 	if c.Kubeadm {
-		if f := c.unblock(p); f != nil {
-			return nil, f
+		for range 2 { // a repair may itself restart the kubelet
+			if f := c.unblock(p); f != nil {
+				return nil, f
+			}
 		}
 		c.confirmFirst(p)
 		if p.stalledBy = c.outlasting(p); p.stalledBy != "" {
@@ -114,10 +125,13 @@ func needsAPI(a action) bool {
 	return false
 }
 
-// endangered returns the finding for which a plan must not end a running etcd: its data is only in its container,
-// or abandoned members would form a second cluster without it.
+// endangered returns the finding for which a plan must not restart etcd: its data is only in its container,
+// or two clusters would accept writes.
 func (c *cluster) endangered(p *plan) *report.Finding {
 	for _, f := range c.findings(reason.DataOutsideHostPath, reason.ClusterSplit) {
+		if splits(f) && !slices.ContainsFunc(p.actions, changesEtcd) && c.first(func(n *node) bool { return p.restarts(n, component.Etcd) }) != nil {
+			return f
+		}
 		n := c.keeperOf(f)
 		if at := c.where(f); f.Reason == reason.DataOutsideHostPath && f.Reason != c.root().Reason && at != nil && inContainer(at) {
 			n = at

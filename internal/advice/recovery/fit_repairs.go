@@ -141,6 +141,11 @@ func (p *plan) placeFor(a action) int {
 	}
 	var n *node
 	switch a := a.(type) {
+	case renew: // etcd reads its certificates again by itself, and would serve the data that is given up
+		stopped := slices.Index(p.actions, action(stop(a))) + 1
+		if !slices.ContainsFunc(ofType[saveSnapshot](p.actions[:stopped]), func(s saveSnapshot) bool { return s.member == a.node }) {
+			return stopped
+		}
 	case swapOff:
 		n = a.node
 	case writeKubeletConfig:

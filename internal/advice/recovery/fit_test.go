@@ -70,6 +70,8 @@ func TestUnknownIntentIsAChoice(t *testing.T) {
 			t.Errorf("option %d keeps %s: %s", i+1, x.Keeps.Path, x.Loses)
 		}
 	}
+	r.Recovery, r.Verdict.Do = &r.Choices[1], r.Choices[1].Steps
+	expectAdvice(t, r, "use-data-dir", `Confirm that.*Stop etcd.*Mount /data/etcd .*--etcd-data-dir /data/etcd`, "")
 }
 
 func TestAbandonedMembersAreStoppedFirst(t *testing.T) {
@@ -89,4 +91,9 @@ func TestConfirmationStopsThePlanOfAMemberThatWorksAgain(t *testing.T) {
 			t.Errorf("HTTP %s: %q, want %q", status, out, want)
 		}
 	}
+}
+
+func TestExpiredCertificatesDoNotBringBackTwoClusters(t *testing.T) {
+	r := analyzed(t, time.Date(2029, 1, 1, 0, 0, 0, 0, time.UTC), testdata+"demo")
+	expectAdvice(t, r, "replace-member", `cp2: Back up the credentials and issue a new kubelet.conf.*cp2: Restart .*cp1: Stop etcd.*cp1: Back up and renew`, `(?s)cp1: Back up and renew.*cp1: Stop etcd`)
 }

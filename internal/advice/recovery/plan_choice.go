@@ -225,7 +225,7 @@ func (c *cluster) goOnWith(set dataset, all []dataset) *plan {
 	}
 	for home := range homes {
 		// The ConfigMap is part of the data, so another directory may have another one.
-		if stored := cmp.Or(first.data.Kubeadm, c.EtcdDir); len(homes) == 1 && (home != stored || stops != nil && home != c.EtcdDir) {
+		if stored := cmp.Or(first.data.Kubeadm, c.EtcdDir); len(homes) == 1 && (home != stored || !kept.InUse) {
 			p.actions, p.fixes = append(p.actions, storeConfig{first, configEdit{dataDir: home}}), append(p.fixes, c.findings(reason.DataDirMismatch)...)
 		}
 	}
@@ -235,11 +235,13 @@ func (c *cluster) goOnWith(set dataset, all []dataset) *plan {
 // spread completes a plan that makes the data of a single member that of all nodes.
 func (c *cluster) spread(p *plan, seed *node, d *etcddata.Dir) *plan {
 	p.title = msg.Sprintf("Rebuild the whole cluster from the data in %s on %s", d.Path, seed.name)
-	if !c.Kubeadm || c.rebuild(p, seed, nil, seed.using(d, cmp.Or(seed.data.Kubeadm, c.EtcdDir))) == nil {
+	home := cmp.Or(seed.data.Kubeadm, c.EtcdDir) // where the others join
+	if !c.Kubeadm || c.rebuild(p, seed, nil, seed.using(d, home)) == nil {
 		return nil
 	}
 	started := slices.IndexFunc(p.actions, isType[useData])
 	p.actions = slices.Insert(p.actions, started+1, append([]action{await{seed, component.Etcd}}, seed.ownPeerURL(d)...)...)
+	p.actions = append(p.actions, storeConfig{seed, configEdit{dataDir: home}})
 	return p
 }
 
@@ -271,10 +273,11 @@ func (n *node) ownPeerURL(d *etcddata.Dir) []action {
 func (c *cluster) losses(at *node, set dataset, all []dataset) (text msg.Text) {
 	kept := set[at]
 	for _, other := range all {
-		n := c.first(func(n *node) bool { return other[n] != nil && other[n] != set[n] })
-		if n == nil {
+		holders := c.filter(func(n *node) bool { return other[n] != nil && other[n] != set[n] })
+		if len(holders) == 0 {
 			continue
 		}
+		n := slices.MaxFunc(holders, func(a, b *node) int { return cmp.Compare(other[a].Revision, other[b].Revision) })
 		where := msg.Plain(other[n].Path)
 		if len(c.filter(c.hasEtcd)) > 1 {
 			where = msg.Sprintf("%s on %s", where, n.name)

@@ -83,6 +83,9 @@ func finishNewCluster(c *cluster, root *report.Finding) *plan {
 		for _, stopped := range ofType[stop](p.actions) {
 			p.actions = append(p.actions, resume(stopped))
 		}
+		for _, n := range c.uncollected() {
+			p.actions = append(p.actions, deleteNodes{keeper, []string{n.name}})
+		}
 		c.offerOldCluster(p, keeper, abandoned)
 		return p
 	})

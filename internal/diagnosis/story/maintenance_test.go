@@ -39,7 +39,7 @@ func TestARestoreWhoseLogIsGone(t *testing.T) {
 		j.pod(510, "kube-apiserver", "2")
 		j.idle(520, 2000)
 		snap := "var/lib/etcd/member/snap/000000000000000" + term + "-0000000000000001.snap"
-		dir := analyzetest.Write(t, map[string][]byte{"var/log/syslog": []byte(j.String()), snap: nil,
+		dir := analyzetest.Write(t, map[string][]byte{"var/log/syslog": []byte(j.String()), snap: nil, "etc/containerd/config.toml": nil,
 			"etc/kubernetes/manifests/etcd.yaml": []byte(`apiVersion: v1
 kind: Pod
 metadata: {name: etcd, namespace: kube-system}

@@ -7,9 +7,11 @@ import (
 
 	"coldplane/analyze/logs"
 	"coldplane/analyze/logs/scan"
+	"coldplane/analyze/logs/signature"
 	"coldplane/internal/diagnosis/observe/process"
 	"coldplane/internal/diagnosis/observe/streak"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/event"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/model/syserr"
 	"coldplane/report"
@@ -46,7 +48,7 @@ func (j *Judge) OfCrash(c report.ComponentName, runs process.Runs, erring bool) 
 	switch r := (restart{j, c, prev, run, prev.Words()}); {
 	case j.Serving && r.servesNow(), j.Serving && !erring && r.disproved():
 		return Repaired
-	case j.Serving && !erring && (!r.inLoop(runs.Restarts()) || r.podWasStopped()) && r.interrupted() && r.competes():
+	case j.Serving && !erring && (!r.inLoop(runs.Restarts()) || r.kubeletRestarted()) && r.interrupted() && r.competes():
 		return Passed
 	case prev.Crashed() && !r.gotPast(runs.Restarts()):
 		return Pending
@@ -84,10 +86,11 @@ func (r restart) inLoop(restarts int) bool {
 	return restarts >= loop && (!timed || r.run.Began().Sub(r.prev.EndedAt()) >= backOff)
 }
 
-// podWasStopped reports a run in a new sandbox, as after its manifest was moved away. The pause before it was no back-off.
-func (r restart) podWasStopped() bool {
-	prev, run := r.prev.Container, r.run.Container
-	return prev != nil && run != nil && prev.Sandbox != "" && run.Sandbox != "" && prev.Sandbox != run.Sandbox
+// kubeletRestarted reports a new kubelet between the two runs. It has forgotten any back-off, so the pause was none.
+func (r restart) kubeletRestarted() bool {
+	return r.Logs != nil && !r.prev.EndedAt().IsZero() && slices.ContainsFunc(r.Logs.Events(signature.Kubelet, event.Starting), func(start logs.At) bool {
+		return start.Time.After(r.prev.EndedAt()) && start.Time.Before(r.run.Began())
+	})
 }
 
 // interrupted reports that nothing shows the run before to have failed by itself. It was killed, or its

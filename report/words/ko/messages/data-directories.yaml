@@ -29,3 +29,4 @@
 "etcd has left the restored data in %s, and uses the older directory %s again.": "etcd가 %s의 복원된 데이터 대신 이전 디렉터리 %s을(를) 다시 사용합니다."
 "etcd uses %s, which lacks writes that are in the unused directory %s.": "etcd가 사용하는 %s에는 미사용 디렉터리 %s에 있는 쓰기가 빠져 있습니다."
 "kubeadm-config specifies %s, so kubeadm puts that directory back whenever it writes the manifest.": "kubeadm-config가 %s을(를) 지정하므로 kubeadm은 매니페스트를 쓸 때마다 그 디렉터리로 되돌립니다."
+"%s has no etcd data, so the next kubeadm upgrade will start etcd without any.": "%s에는 etcd 데이터가 없으므로 다음 kubeadm 업그레이드는 데이터 없이 etcd를 시작합니다."
