@@ -14,3 +14,5 @@ expect:
   plan: restore-database
   afterwards:
     - run: kubectl get configmap after-the-snapshot
+    # The request with which the plan confirms the fault must succeed on a member that works.
+    - run: curl -fsk -m 10 --cert $pki/etcd/server.crt --key $pki/etcd/server.key https://127.0.0.1:2379/health

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"coldplane/analyze/endpoint"
 	"coldplane/analyze/quorum"
 	"coldplane/internal/advice/shell"
 	"coldplane/internal/model/component"
@@ -116,16 +115,21 @@ func (c *cluster) wasUnhealthy(n *node, validCertificates bool) bool {
 	return validCertificates && (n.is(component.Etcd, health.Failing) || n.member != nil && n.member.Life == quorum.Silent && n.member.Home() == n.files)
 }
 
-// healthPage are curl's arguments for the health of a node's etcd.
+// healthPage are curl's arguments for the health of a node's etcd. The metrics port would not do:
+// it reports health for a member that serves no client because it has lost its log.
 func healthPage(n *node) string {
-	if urls, _ := endpoint.List(n.etcdSetting("listen-metrics-urls")); len(urls) > 0 && urls[0].Scheme == "http" {
-		return shell.Quote(urls[0].String() + "/health")
-	}
 	page := shell.Quote(listens(n) + "/health")
-	if access := shell.AccessOf("", n.etcdSetting); access.Cert != "" {
-		return "-k --cert " + shell.Quote(access.Cert) + " --key " + shell.Quote(access.Key) + " " + page
+	onHost := func(flag string) string {
+		file := n.etcdSetting(flag)
+		if pod := n.pod(component.Etcd); pod != nil {
+			file = cmp.Or(pod.Resolve(pod.Main(), file).HostPath, file)
+		}
+		return shell.Quote(file)
 	}
-	return page
+	if n.etcdSetting("cert-file") == "" {
+		return page
+	}
+	return "-k --cert " + onHost("cert-file") + " --key " + onHost("key-file") + " " + page
 }
 
 // servesTheSame are the conditions that a running etcd is the member, and has the cluster, of the evidence.
