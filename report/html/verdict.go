@@ -98,7 +98,7 @@ func (p pen) advice(v *view) g.Node {
 		add(p.say.T("Then fix another fault"), x)
 	}
 	return g.If(len(b.Steps)+len(b.Avoid)+len(others) > 0, p.part("do", p.say.T("What to do"),
-		g.If(v.Recovery != nil, h.P(p.t("Run the steps as root, in one shell per node. Stop if a command or a check fails."))), p.loss(v.Recovery),
+		g.If(v.Recovery != nil || len(v.Choices) > 0, h.P(p.t("Run the steps as root, in one shell per node. Stop if a command or a check fails."))), p.loss(v.Recovery),
 		g.Map(b.Avoid, func(s string) g.Node { return h.P(h.Class("warn"), g.Text(s)) }),
 		p.outline(b.Steps),
 		others))
