@@ -4,16 +4,19 @@ package collect
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"io"
 	"path"
 	"slices"
 
 	"coldplane/bundle/decode/boltpage"
+	"coldplane/bundle/decode/kubevalue"
 	"coldplane/bundle/decode/unpack"
 	"coldplane/bundle/hostfacts"
 	"coldplane/internal/evidence/dbcheck"
 	"coldplane/internal/evidence/distro"
+	"coldplane/internal/evidence/etcdrecord"
 )
 
 const (
@@ -24,40 +27,58 @@ const (
 	backupHead = 128 << 10
 )
 
-// backups lists the etcd snapshots on the node's disk, the newest first, so that a recovery plan
+// backups lists the etcd snapshots on the node's disk, the newest data first, so that a recovery plan
 // can name one. Files are read whole until one restores with a valid checksum. Of older ones, and when the
-// time is short, only the first pages are read.
+// time is short, only a few pages are read.
 func (r *run) backups(ctx context.Context) (out []hostfacts.Backup) {
+	hashing, cancel := context.WithTimeout(ctx, r.o.Deadline*2/3)
+	defer cancel()
+	verified := false
+	for files := range slices.Chunk(r.backupFiles(), maxBackups) {
+		var found []hostfacts.Backup
+		for _, b := range files {
+			if r.readBackup(ctx, &b, describeBackup) {
+				found = append(found, b)
+			}
+		}
+		slices.SortStableFunc(found, newestFirst)
+		for _, b := range found {
+			judged := !verified && !r.dry && (b.Sealed || len(out) < maxBackups)
+			ok := !judged || r.readBackup(hashing, &b, judgeBackup) || hashing.Err() != nil
+			if ok && (len(out) < maxBackups || b.Verified) {
+				out, verified = append(out, b), verified || b.Verified
+			}
+		}
+		if len(out) >= maxBackups && (verified || hashing.Err() != nil) {
+			break
+		}
+	}
+	return out
+}
+
+func newestFirst(a, b hostfacts.Backup) int { return b.Taken().Compare(a.Taken()) }
+
+// backupFiles are the files with the names and places of snapshots, the newest first.
+func (r *run) backupFiles() (found []hostfacts.Backup) {
 	paths := r.root.globAll(slices.Concat(distro.Backups, distro.CompressedBackups, r.paths.layout.Snapshots)...)
 	slices.Sort(paths)
-	var found []hostfacts.Backup
 	for _, p := range slices.Compact(paths) {
 		if fi, err := r.root.stat(p); err == nil {
 			found = append(found, hostfacts.Backup{Path: p, Size: fi.Size(), ModTime: fi.ModTime().UTC(), Compressed: slices.Contains(unpack.Endings, path.Ext(p))})
 		}
 	}
-	slices.SortStableFunc(found, func(a, b hostfacts.Backup) int { return b.ModTime.Compare(a.ModTime) })
-	hashing, cancel := context.WithTimeout(ctx, r.o.Deadline*2/3)
-	defer cancel()
-	verified := false
-	for _, b := range found {
-		if len(out) >= maxBackups && (verified || hashing.Err() != nil) {
-			break
-		}
-		f, _, err := r.root.open(b.Path)
-		if err != nil {
-			continue
-		}
-		ok := describeBackup(ctx, f, &b)
-		if ok && !verified && !r.dry && (b.Sealed || len(out) < maxBackups) {
-			ok = judgeBackup(hashing, f, &b) || hashing.Err() != nil
-		}
-		f.Close()
-		if ok && (len(out) < maxBackups || b.Verified) {
-			out, verified = append(out, b), verified || b.Verified
-		}
+	slices.SortStableFunc(found, newestFirst)
+	return found
+}
+
+// readBackup reports whether a backup opens and passes a test.
+func (r *run) readBackup(ctx context.Context, b *hostfacts.Backup, test func(context.Context, io.ReaderAt, *hostfacts.Backup) bool) bool {
+	f, _, err := r.root.open(b.Path)
+	if err != nil {
+		return false
 	}
-	return out
+	defer f.Close()
+	return test(ctx, f, b)
 }
 
 // judgeBackup sets Verified, and reports whether a file can be restored. A compressed one cannot be
@@ -72,13 +93,13 @@ func judgeBackup(ctx context.Context, f io.ReaderAt, b *hostfacts.Backup) bool {
 	return err == nil && v.Restorability.Possible()
 }
 
-// describeBackup sets Sealed, and reports whether a file looks like a whole etcd database. A compressed
+// describeBackup sets what a few pages show, and reports whether a file looks like a whole etcd database. A compressed
 // one counts as sealed until it is read: nothing else would show that it is whole.
 func describeBackup(ctx context.Context, f io.ReaderAt, b *hostfacts.Backup) bool {
 	if !b.Compressed {
 		b.Sealed = dbcheck.HasChecksum(b.Size)
 		db, err := boltpage.Open(f, b.Size)
-		return err == nil && int64(db.Meta().HWM)*db.PageSize() <= b.Size && isEtcd(ctx, db)
+		return err == nil && int64(db.Meta().HWM)*db.PageSize() <= b.Size && dateBackup(ctx, db, b)
 	}
 	content, done, err := unpack.Single(f, b.Size)
 	if err != nil {
@@ -92,7 +113,25 @@ func describeBackup(ctx context.Context, f io.ReaderAt, b *hostfacts.Backup) boo
 	return err == nil
 }
 
-func isEtcd(ctx context.Context, db *boltpage.File) bool {
-	buckets, err := db.NewWalk(boltpage.Limits{}).Buckets(ctx)
-	return err == nil && slices.ContainsFunc(buckets, func(b boltpage.Bucket) bool { return b.Name == "members" })
+// dateBackup sets Revision and LastWrite from the last records, and reports whether the database is etcd's.
+func dateBackup(ctx context.Context, db *boltpage.File, b *hostfacts.Backup) bool {
+	const lastPages = 256
+	walk := db.NewWalk(boltpage.Limits{})
+	buckets, err := walk.Buckets(ctx)
+	named := func(name string) int {
+		return slices.IndexFunc(buckets, func(b boltpage.Bucket) bool { return b.Name == name })
+	}
+	if err != nil || named("members") < 0 || named("key") < 0 {
+		return false
+	}
+	records := walk.List(buckets[named("key")])
+	records.KeepLast(lastPages)
+	err = walk.Scan(ctx, records, boltpage.ScanOptions{InOrder: true, Whole: 4 << 10}, func(int) func(*boltpage.Elem) {
+		return func(e *boltpage.Elem) {
+			revision, _, deleted, _ := etcdrecord.ParseKey(e.Key)
+			record, _ := etcdrecord.Parse(e.Val, revision, deleted)
+			b.Revision, b.LastWrite = max(b.Revision, revision), cmp.Or(kubevalue.RenewTime(record.Value), b.LastWrite)
+		}
+	})
+	return err == nil
 }

@@ -35,17 +35,12 @@ func TestBackupsAreListedAndNotTaken(t *testing.T) {
 		t.Fatal(err)
 	}
 	files, _ := n.collected(func(*Options) {})
-	var got []hostfacts.Backup
-	for name, content := range files {
+	for name := range files {
 		if strings.HasSuffix(name, ".db") {
 			t.Errorf("%s is in the bundle", name)
 		}
-		if strings.HasSuffix("/"+name, hostfacts.BackupsPath) {
-			if err := json.Unmarshal([]byte(content), &got); err != nil {
-				t.Fatal(err)
-			}
-		}
 	}
+	got := listedBackups(t, files)
 	if len(got) != 2 || got[0].Path != "/backup/etcd/new.db" || !got[0].Sealed || got[1].Path != "/var/backups/old.db" || got[1].Sealed {
 		t.Errorf("want the sealed new.db, then old.db: %+v", got)
 	}
@@ -99,16 +94,8 @@ func TestBackupsAreVerified(t *testing.T) {
 				}
 			}
 			files, _ := n.collected(func(*Options) {})
-			var listed []hostfacts.Backup
-			for name, content := range files {
-				if strings.HasSuffix("/"+name, hostfacts.BackupsPath) {
-					if err := json.Unmarshal([]byte(content), &listed); err != nil {
-						t.Fatal(err)
-					}
-				}
-			}
 			var got []string
-			for _, b := range listed {
+			for _, b := range listedBackups(t, files) {
 				if b.Verified {
 					b.Path += " verified"
 				}
@@ -121,4 +108,38 @@ func TestBackupsAreVerified(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestBackupsAreDatedByTheirData(t *testing.T) {
+	n := newTree(t)
+	monday := time.Date(2026, 1, 5, 0, 0, 0, 0, time.UTC)
+	for age, name := range []string{"monday.db", "tuesday.db"} { // the older data was copied last
+		db, err := storetest.Build("member 1 name=cp1 peer=https://10.0.0.11:2380\nput /registry/configmaps/a/b count=2000 size=900\nobject\n" +
+			"{apiVersion: coordination.k8s.io/v1, kind: Lease, metadata: {name: a, namespace: kube-system}, spec: {renewTime: '" +
+			monday.AddDate(0, 0, age).Format("2006-01-02T15:04:05.000000Z") + "'}}\nend\nput /registry/configmaps/a/c")
+		if err != nil {
+			t.Fatal(err)
+		}
+		n.put("var/backups/"+name, withChecksum(db))
+		if err := os.Chtimes(filepath.Join(n.dir, "var/backups", name), time.Time{}, time.Now().Add(-time.Duration(age)*time.Hour)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	files, _ := n.collected(func(*Options) {})
+	got := listedBackups(t, files)
+	if len(got) != 2 || got[0].Path != "/var/backups/tuesday.db" || !got[0].Verified || got[0].Revision != 2003 || !got[1].LastWrite.Equal(monday) {
+		t.Errorf("want the verified tuesday.db at revision 2003, then monday.db: %+v", got)
+	}
+}
+
+func listedBackups(t *testing.T, files map[string]string) (listed []hostfacts.Backup) {
+	t.Helper()
+	for name, content := range files {
+		if strings.HasSuffix("/"+name, hostfacts.BackupsPath) {
+			if err := json.Unmarshal([]byte(content), &listed); err != nil {
+				t.Fatal(err)
+			}
+		}
+	}
+	return listed
 }

@@ -1,6 +1,9 @@
 package hostfacts
 
-import "time"
+import (
+	"cmp"
+	"time"
+)
 
 // BackupsPath lists the etcd snapshots on the node's disk, which are not collected: []Backup.
 const BackupsPath = "/host/backups.json"
@@ -14,7 +17,14 @@ type Backup struct {
 	// Verified is set when the checksum was computed and matches. A file that was found not to be restorable is not listed.
 	Verified   bool `json:"verified,omitempty"`
 	Compressed bool `json:"compressed,omitempty"` // Sealed and Verified are then about its content
+	// Revision and LastWrite, the last renewal of a Lease, date the data whenever the file was copied.
+	// They are zero for a compressed file, and in bundles of earlier releases.
+	Revision  int64     `json:"revision,omitempty"`
+	LastWrite time.Time `json:"lastWrite,omitzero"`
 }
+
+// Taken is the time of a backup's data, or else that of its file.
+func (b Backup) Taken() time.Time { return cmp.Or(b.LastWrite, b.ModTime) }
 
 // EtcdFactsPath is what was seen of the node's etcd databases before their
 // values were overwritten: []EtcdFacts.

@@ -283,8 +283,8 @@ func elsewhere(ds etcddir.Dirs, d *etcddir.Dir) (msg.Text, []analyze.Evidence) {
 // olderSnapshot finds a snapshot from before a time. One from before the CA is of a cluster that was reset on purpose.
 func olderSnapshot(p *analyze.Pass, than time.Time) (msg.Text, []analyze.Evidence) {
 	for _, s := range etcddata.Of(p).Snapshots {
-		if older, _ := olderFiles(p, s.ModTime, 0); older != "" && s.ModTime.Before(than) {
-			return msg.Sprintf("the snapshot %s was saved at %s", s.Path, bundle.FormatTime(s.ModTime)), []analyze.Evidence{analyze.Expect(s.Ref, s.Path)}
+		if older, _ := olderFiles(p, s.Taken(), 0); older != "" && s.Taken().Before(than) {
+			return msg.Sprintf("the snapshot %s was saved at %s", s.Path, bundle.FormatTime(s.Taken())), []analyze.Evidence{analyze.Expect(s.Ref, s.Path)}
 		}
 	}
 	return "", nil

@@ -55,18 +55,22 @@ func severalDirs(p *analyze.Pass) error {
 	}
 	_, err = etcddb.OnNode.Try(p, p.Node())
 	data := etcddata.Of(p)
-	known := false
+	known, uncompared := false, ""
 	for _, d := range data.Dirs {
 		known = known || d.Err == nil
 		if d.InUse || d.DB == nil || d.UsedBy != "" || strings.HasPrefix(d.Path, "/etc/kubernetes/tmp/") {
 			continue // kubeadm's own copies lie in /etc/kubernetes/tmp
 		}
-		other(p, etcd, data, d)
+		if other(p, etcd, data, d); data.Uncompared(d) {
+			uncompared = d.Path
+		}
 	}
 	if !known {
 		p.UnknownErr(bundle.KindDataDir, p.Node(), used.Err)
 	} else if err != nil && len(ds) > 1 {
 		p.UnknownErr(bundle.KindStore, p.Node(), err)
+	} else if uncompared != "" {
+		p.Unknown(bundle.KindStore, p.Node(), bundle.Undecided, "the database in "+uncompared+" was not compared with the one in use")
 	}
 	return nil
 }
@@ -85,6 +89,8 @@ func other(p *analyze.Pass, etcd *config.Component, data *etcddata.Account, d *e
 		f.Text = msg.Sprintf("A snapshot was restored into %s, but etcd does not use it. The manifest mounts %s (%s) instead of the restored data (%s).", d.Path, used.Path, about(p, used), about(p, d))
 	case slices.Contains(data.Stranded, d) && d.ToUsed.CopiedAt == 0: // RST102 reports the other
 		f.Severity, f.Text, unused.Newer = report.High, stranded(data, d), true
+	case data.Uncompared(d):
+		f.Text = msg.Sentences(f.Text, msg.Text("The databases were not compared, so it may have changes that the cluster lacks."))
 	case d.ToUsed.Objects > 0 && d.ToUsed.Relation != etcddata.OtherCluster:
 		f.Text = msg.Sentences(f.Text, msg.Sprintf("Only %s has %s.", d.Path, d.ToUsed.Describe()))
 	}

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"iter"
+	"time"
 
 	"google.golang.org/protobuf/encoding/protowire"
 )
@@ -251,4 +252,19 @@ func lastContent(b []byte, want protowire.Number) (content []byte) {
 	for content = range contents(b, want) {
 	}
 	return content
+}
+
+// RenewTime returns spec.renewTime of a Lease in whole seconds, and zero for any other value.
+func RenewTime(value []byte) time.Time {
+	const spec, renewTime, secondsTag = 2, 4, 1 << 3
+	e, ok := Unwrap(value)
+	if !ok || e.Kind != "Lease" {
+		return time.Time{}
+	}
+	stamp, tagged := bytes.CutPrefix(lastContent(lastContent(e.Object, spec), renewTime), []byte{secondsTag})
+	seconds, n := protowire.ConsumeVarint(stamp)
+	if !tagged || n < 0 || seconds >= 1<<36 {
+		return time.Time{}
+	}
+	return time.Unix(int64(seconds), 0).UTC()
 }

@@ -1,17 +1,16 @@
 package recovery
 
 import (
-	"cmp"
 	"path"
 	"slices"
 	"strings"
 	"time"
 
-	"coldplane/analyze/etcdstore"
 	"coldplane/internal/advice/shell"
 	"coldplane/internal/evidence/layout"
 	"coldplane/internal/evidence/planfiles"
 	"coldplane/internal/model/defect"
+	"coldplane/internal/model/etcddata"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -19,14 +18,16 @@ import (
 
 // A backup is an etcd snapshot on the disk of a member.
 type backup struct {
-	node       *node
-	path       string
-	time       time.Time
-	sealed     bool // it ends in a checksum; a copy of a database file does not
-	verified   bool // the checksum is known to match
-	compressed bool
-	store      *etcdstore.Store // nil if its content is not in the evidence
-	report     string           // the file with the report of the rescue that writes it, as a shell word
+	etcddata.Snapshot
+	node   *node
+	report string // the file with the report of the rescue that writes it, as a shell word
+}
+
+// backupAt is a database that no listing has.
+func backupAt(n *node, file string) backup {
+	b := backup{node: n}
+	b.Path = file
+	return b
 }
 
 // sameRound is how far apart the servers of k3s and RKE2 may finish one scheduled snapshot.
@@ -43,24 +44,22 @@ func (c *cluster) backups() (all []backup) {
 			// A plan's drafts are younger than their data, and a rescued one needs the review that its plan has.
 			draft := planfiles.Of(b.Path) != "" && slices.Contains([]string{planfiles.Rescued, planfiles.Decompressed}, path.Base(b.Path))
 			if !setAside && !draft && (!b.Compressed || decompressors[path.Ext(b.Path)] != "") {
-				all = append(all, backup{node: n, path: b.Path, time: b.ModTime, sealed: b.Sealed, verified: b.Verified, compressed: b.Compressed, store: b.Store})
+				all = append(all, backup{Snapshot: *b, node: n})
 			}
 		}
 	}
 	return all
 }
 
-// bestBackup is the newest snapshot with a valid checksum. Without one it is the newest with a
-// checksum that was not checked, and then the newest without any.
+// bestBackup is the first of all nodes' snapshots by etcddata.BestFirst.
 func (c *cluster) bestBackup() (best backup, ok bool) {
 	all := slices.DeleteFunc(c.backups(), c.ofEmptyCluster)
 	if len(all) == 0 {
 		return best, false
 	}
-	trust := func(b backup) int { return rank(b.sealed) + rank(b.verified) }
-	slices.SortStableFunc(all, func(a, b backup) int { return cmp.Or(trust(b)-trust(a), b.time.Compare(a.time)) })
+	slices.SortStableFunc(all, func(a, b backup) int { return etcddata.BestFirst(&a.Snapshot, &b.Snapshot) })
 	for _, b := range all { // the other servers already join through the first one
-		if c.Rancher() && trust(b) == trust(all[0]) && all[0].time.Sub(b.time) <= sameRound && layout.Of(b.node.files).Setting("server") == "" {
+		if c.Rancher() && b.Trust() == all[0].Trust() && all[0].Taken().Sub(b.Taken()) <= sameRound && layout.Of(b.node.files).Setting("server") == "" {
 			return b, true
 		}
 	}
@@ -68,11 +67,11 @@ func (c *cluster) bestBackup() (best backup, ok bool) {
 }
 
 // ofEmptyCluster reports a backup that was saved after its node's etcd had started empty. A file that somebody has
-// brought since looks the same in a bundle, so it counts as that only where the node has older data.
+// brought since looks the same if its data has no time, and then counts as that only where the node has older data.
 func (c *cluster) ofEmptyCluster(b backup) bool {
 	return slices.ContainsFunc(c.findings(reason.DataDirEmpty), func(f *report.Finding) bool {
 		d, _ := f.Defect.(defect.DataDirEmpty)
-		return d.Started && d.Moved != "" && c.where(f) == b.node && f.ObservedAt != nil && b.time.After(*f.ObservedAt)
+		return d.Started && (d.Moved != "" || !b.LastWrite.IsZero()) && c.where(f) == b.node && f.ObservedAt != nil && b.Taken().After(*f.ObservedAt)
 	})
 }
 
@@ -84,9 +83,9 @@ type decompress struct {
 
 // decompressed returns a backup as etcd's tools can read it, and adds to a plan what that takes.
 func (c *cluster) decompressed(p *plan, b backup) backup {
-	if b.compressed {
+	if b.Compressed {
 		to := newScript(c).work + "/" + planfiles.Decompressed
-		p.actions, b.path = append(p.actions, decompress{b.node, b.path, to}), to
+		p.actions, b.Path = append(p.actions, decompress{b.node, b.Path, to}), to
 	}
 	return b
 }

@@ -15,8 +15,8 @@ import (
 // bumpFor returns the value of --bump-revision for a backup, as a shell word.
 func (c *cluster) bumpFor(b backup) string {
 	var own, highest int64
-	if b.store != nil {
-		own = b.store.Current()
+	if b.Content.Store != nil {
+		own = b.Content.Store.Current()
 	}
 	for _, n := range c.filter(func(n *node) bool { return n.files != nil }) {
 		highest = max(highest, c.highestRevision(n))

@@ -11,6 +11,7 @@ import (
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/etcddata"
 	"coldplane/internal/model/health"
+	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 )
 
@@ -19,6 +20,7 @@ type confirmFault struct {
 	node   *node
 	unused []*etcddata.Dir // on which no etcd may run
 	listed string          // a pattern that a line of the member list matches, or ""
+	full   bool            // the NOSPACE alarm is set
 }
 
 // confirmFirst begins a plan with a test of its diagnosis, on each node whose data or member it changes.
@@ -37,6 +39,10 @@ func (c *cluster) confirmFirst(p *plan) {
 			on(a.node).unused = append([]*etcddata.Dir{a.from}, a.retired...)
 		case retire:
 			on(a.node).unused = a.dirs
+		case disarm:
+			if c.root().Reason == reason.NoSpaceAlarm && slices.ContainsFunc(p.actions, isType[defragment]) {
+				on(a.member).full = true
+			}
 		case promote:
 			on(a.via).listed = "^" + quorum.ID(a.learner.ID) + ",.*, true"
 		case setPeerURL:
@@ -68,6 +74,9 @@ func (s kubeadmScript) confirmFault(a confirmFault) bool {
 	// With expired certificates, etcd answers no client until the plan has renewed them.
 	answers := !slices.Contains(s.plan.actions, action(renew{n}))
 	switch {
+	case a.full && answers:
+		asked = append(asked, "etcdctl alarm list | grep NOSPACE")
+		claims = append(claims, msg.Text("the NOSPACE alarm is still set"))
 	case a.listed != "" && answers:
 		asked = append(asked, "etcdctl member list | grep "+shell.Quote(a.listed))
 		claims = append(claims, msg.Text("the member is still listed as it was"))

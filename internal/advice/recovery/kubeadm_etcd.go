@@ -179,26 +179,26 @@ func (s kubeadmScript) unpack(a unpack) bool {
 	}
 	// Clients must not take the old revisions for those in their caches. Any etcd serves a bumped restore.
 	options := " --bump-revision " + s.bumpFor(a.backup) + " --mark-compacted"
-	if !a.backup.sealed {
+	if !a.backup.Sealed {
 		options += " --skip-hash-check"
 	}
-	if !strings.HasPrefix(a.backup.path, s.work+"/") {
-		s.on(n).reads = append(s.on(n).reads, a.backup.path)
+	if !strings.HasPrefix(a.backup.Path, s.work+"/") {
+		s.on(n).reads = append(s.on(n).reads, a.backup.Path)
 	}
 	s.needCommand(n, program+" snapshot restore")
 	urls, restored := strings.Join(p.urls, ","), s.stamp.Staged(dir)
 	commands := []string{"mkdir -p -m 700 " + shell.Quote(dir),
-		program + " snapshot restore " + shell.Quote(a.backup.path) + " --data-dir " + shell.Quote(restored) + " --name " + shell.Quote(p.name) +
+		program + " snapshot restore " + shell.Quote(a.backup.Path) + " --data-dir " + shell.Quote(restored) + " --name " + shell.Quote(p.name) +
 			" --initial-cluster " + shell.Quote(initialCluster([]peer{p})) + " --initial-advertise-peer-urls " + shell.Quote(urls) + " --initial-cluster-token " + string(s.stamp) + options}
 	if program != "coldplane" { // which refuses what verify refuses
-		commands = slices.Insert(commands, 0, "coldplane verify "+shell.Quote(a.backup.path))
+		commands = slices.Insert(commands, 0, "coldplane verify "+shell.Quote(a.backup.Path))
 	}
 	if a.backup.report == "" {
 		commands = slices.Insert(commands, 0, withoutAlarm(a.backup))
 	}
-	text := msg.Sprintf("Restore the snapshot of %s into a new directory. Nothing that is in use changes yet.", bundle.FormatTime(a.backup.time))
-	if a.backup.time.IsZero() {
-		text = msg.Sprintf("Restore %s into a new directory. The file itself does not change.", a.backup.path)
+	text := msg.Sprintf("Restore the snapshot of %s into a new directory. Nothing that is in use changes yet.", bundle.FormatTime(a.backup.Taken()))
+	if a.backup.Taken().IsZero() {
+		text = msg.Sprintf("Restore %s into a new directory. The file itself does not change.", a.backup.Path)
 	}
 	return s.add(n, text, exists(restored+"/member/snap/db"), commands...)
 }
@@ -206,7 +206,7 @@ func (s kubeadmScript) unpack(a unpack) bool {
 // withoutAlarm refuses a backup that would keep etcd unhealthy, and shows verify's advice.
 // A file that cannot be verified passes here, and the restore refuses it.
 func withoutAlarm(b backup) string {
-	return precondition("! coldplane verify -q "+shell.Quote(b.path)+" | grep '^  alarm '", "this file has an alarm")
+	return precondition("! coldplane verify -q "+shell.Quote(b.Path)+" | grep '^  alarm '", "this file has an alarm")
 }
 
 // etcdVersion is the release of etcd on a node, "" when nothing tells.

@@ -82,12 +82,14 @@ func (s kubeadmScript) rescue(a rescue) bool {
 	run := "rescue " + strings.Join(inputs, " ")
 	text := msg.Text("Make a snapshot of all that can be read. Read the report before you go on, because it lists what is lost or uncertain.")
 	text = msg.Sentences(text, msg.Text("Skip its restore steps. If refused, add --history N."))
-	if file := a.backup.path; file != "" {
+	if file := a.backup.Path; file != "" {
 		run = "{ " + run + " " + shell.Quote(file) + " || " + run + "; }"
 		text = msg.Sentences(text, msg.Sprintf("%s fills gaps, and is left out if it is refused. To go on with that file alone, run: %s", file, "rescue "+shell.Quote(file)))
 	}
 	s.add(n, text, exists(s.work+"/"+planfiles.Rescued), define, run)
-	return s.renderEtcd(restoreOwn{n, backup{node: n, path: s.work + "/" + planfiles.Rescued, sealed: true, report: report}})
+	rescued := backupAt(n, s.work+"/"+planfiles.Rescued)
+	rescued.Sealed, rescued.report = true, report
+	return s.renderEtcd(restoreOwn{n, rescued})
 }
 
 func room(dir string, bytes int64) string {

@@ -123,7 +123,7 @@ func (c *cluster) contenders(n *node) (dirs []*etcddata.Dir, ok bool) {
 	if len(usable) == 0 || slices.Contains(usable, n.data.Used) {
 		return usable, true
 	}
-	if b, saved := c.bestBackup(); saved && !slices.ContainsFunc(usable, func(d *etcddata.Dir) bool { return !b.time.After(d.Newest()) }) {
+	if b, saved := c.bestBackup(); saved && !slices.ContainsFunc(usable, func(d *etcddata.Dir) bool { return !b.NewerThanFiles(d) }) {
 		return nil, false
 	}
 	return usable, !c.servesFromContainer(n) || c.streamed(n).EmptyBeside(usable[0].Content)
@@ -277,7 +277,7 @@ func (c *cluster) losses(at *node, set dataset, all []dataset) (text msg.Text) {
 		if len(holders) == 0 {
 			continue
 		}
-		n := slices.MaxFunc(holders, func(a, b *node) int { return cmp.Compare(other[a].Revision, other[b].Revision) })
+		n := slices.MaxFunc(holders, func(a, b *node) int { return etcddata.ByProgress(other[a].Content, other[b].Content) })
 		where := msg.Plain(other[n].Path)
 		if len(c.filter(c.hasEtcd)) > 1 {
 			where = msg.Sprintf("%s on %s", where, n.name)
@@ -290,7 +290,7 @@ func (c *cluster) losses(at *node, set dataset, all []dataset) (text msg.Text) {
 		case diff.Objects > 0:
 			text = msg.Sentences(text, msg.Sprintf("This loses what only %s has: %s.", where, diff.Describe()))
 		case diff.Counted:
-			text = msg.Sentences(text, msg.Sprintf("No object was found that only %s has. What was deleted there comes back.", where))
+			text = msg.Sentences(text, msg.Sprintf("No change to an object was found that only %s has.", where))
 		default:
 			text = msg.Sentences(text, msg.Sprintf("This loses the changes that only %s has.", where))
 		}

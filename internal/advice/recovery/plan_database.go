@@ -1,14 +1,11 @@
 package recovery
 
 import (
-	"cmp"
 	"errors"
 	"path"
 	"slices"
-	"time"
 
 	"coldplane/analyze/etcdctl"
-	"coldplane/analyze/etcdstore"
 	"coldplane/bundle"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/etcddata"
@@ -20,9 +17,8 @@ import (
 
 // A database is that of a data directory on a node.
 type database struct {
-	node  *node
-	dir   *etcddata.Dir
-	store *etcdstore.Store // nil when it was not read
+	node *node
+	dir  *etcddata.Dir
 }
 
 // database returns the database of a directory of a node's host, if it has one that is not known to be unreadable.
@@ -33,12 +29,12 @@ func (c *cluster) database(n *node, dir string) []database {
 	}
 	db := d.Database
 	if db == nil {
-		return []database{{n, d, nil}}
+		return []database{{n, d}}
 	}
 	if e, ok := errors.AsType[*bundle.MissingError](db.Err); ok && (e.Reason == bundle.Damaged || e.Reason == bundle.Truncated) {
 		return nil
 	}
-	return []database{{n, d, db.Store}}
+	return []database{{n, d}}
 }
 
 // restoreDatabase starts the cluster again from a database on which no member can start as it is:
@@ -66,7 +62,7 @@ func restoreDatabase(c *cluster, root *report.Finding) *plan {
 	}
 	var unread []*node
 	for _, d := range candidates {
-		if d.store == nil {
+		if d.dir.Store == nil {
 			unread = append(unread, d.node)
 		}
 	}
@@ -74,25 +70,20 @@ func restoreDatabase(c *cluster, root *report.Finding) *plan {
 	if 2*len(unread) >= len(candidates) {
 		return withoutDatabases(unread, msg.Text("If it is intact, it can be restored, and it may be newer than any snapshot."))
 	}
-	candidates = slices.DeleteFunc(candidates, func(d database) bool {
-		return d.store == nil || !d.store.Clean() || d.store.Lossy || len(d.store.Lacks()) > 0
-	})
+	candidates = slices.DeleteFunc(candidates, func(d database) bool { return !d.dir.Whole() })
 	if len(candidates) == 0 {
 		return nil
 	}
-	from := slices.MaxFunc(candidates, func(a, b database) int { return cmp.Compare(a.store.Current(), b.store.Current()) })
+	from := slices.MaxFunc(candidates, func(a, b database) int { return etcddata.ByProgress(a.dir.Content, b.dir.Content) })
 	if unmounted && from.dir.InUse && c.etcd != nil && from.node.is(component.Etcd, health.Up) && c.etcd.Sum().Alive >= max(2, c.etcd.Sum().Quorum) {
 		return nil // the cluster works on this data
 	}
-	written := from.dir.LastWrite()
-	dated := !written.IsZero()
-	// A running cluster renews its leases every few seconds.
-	if b, ok := c.bestBackup(); ok && dated && !unmounted && b.time.Sub(written) > time.Minute {
+	if b, ok := c.bestBackup(); ok && !unmounted && b.NewerThanDatabase(from.dir.Content) {
 		return nil
 	}
 	p := &plan{title: msg.Sprintf("Restore etcd from the database in %s on %s", from.dir.Path, from.node.name), fixes: findings,
-		loses: msg.Sprintf("Changes that are not in this database are lost. It is at revision %d.", from.store.Current())}
-	if dated {
+		loses: msg.Sprintf("Changes that are not in this database are lost. It is at revision %d.", from.dir.Revision)}
+	if written := from.dir.LastWrite(); !written.IsZero() {
 		p.loses = msg.Sprintf("Changes that are not in this database are lost. Its last write is from %s.", bundle.FormatTime(written))
 	}
 	for _, n := range c.filter(inContainer) {
@@ -100,7 +91,8 @@ func restoreDatabase(c *cluster, root *report.Finding) *plan {
 			p.actions = append(p.actions, saveSnapshot{n, false})
 		}
 	}
-	b := backup{node: from.node, path: from.dir.DB.Origin, store: from.store}
+	b := backupAt(from.node, from.dir.DB.Origin)
+	b.Content = from.dir.Content
 	if from.dir.InUse {
 		return c.rebuild(p, from.node, nil, restoreOwn{from.node, b})
 	}
@@ -124,10 +116,10 @@ func (c *cluster) withoutLog() (out []database) {
 			return f.Severity.AtLeast(report.High) && f.Args.Path == path.Join(dir.Path, "member/snap/db")
 		})
 		if named && dir.DB == nil {
-			out = append(out, database{n, dir, nil})
+			out = append(out, database{n, dir})
 		}
 		for _, d := range c.database(n, dir.Path) {
-			if named || d.store == nil && dir.Segments() == 0 && slices.ContainsFunc(own, func(f *report.Finding) bool { return f.Reason == reason.DataDirEmpty }) {
+			if named || d.dir.Store == nil && dir.Segments() == 0 && slices.ContainsFunc(own, func(f *report.Finding) bool { return f.Reason == reason.DataDirEmpty }) {
 				out = append(out, d)
 			}
 		}
@@ -148,7 +140,7 @@ func (c *cluster) unmounted() (out []database) {
 			out = append(out, c.database(n, n.data.Volume().Host)...)
 		}
 	}
-	return slices.DeleteFunc(out, func(d database) bool { return d.store != nil && d.store.Current() < running })
+	return slices.DeleteFunc(out, func(d database) bool { return d.dir.Store != nil && d.dir.Revision < running })
 }
 
 // revision is the highest that etcd reported when it was asked on a node, 0 without an answer.

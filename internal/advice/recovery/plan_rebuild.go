@@ -35,14 +35,17 @@ func forceNewCluster(c *cluster, root *report.Finding) *plan {
 // restoreSnapshot is the last resort, when no member has usable data.
 func restoreSnapshot(c *cluster, root *report.Finding) *plan {
 	b, ok := c.bestBackup()
-	p := c.withoutUsableData(root, msg.Sprintf("Every change since the snapshot of %s is lost.", bundle.FormatTime(b.time)), b)
+	p := c.withoutUsableData(root, msg.Sprintf("Every change since the snapshot of %s is lost.", bundle.FormatTime(b.Taken())), b)
 	if p == nil || p.missing != nil {
 		return p
 	}
 	if !ok {
 		return nil
 	}
-	p.title, p.loses = msg.Sprintf("Restore etcd from %s", b.path), msg.Sentences(p.loses, msg.Text("That is the time of the file. If it is a copy, its data is older."), c.rescueHint(b))
+	if b.LastWrite.IsZero() {
+		p.loses = msg.Sentences(p.loses, msg.Text("That is the time of the file. If it is a copy, its data is older."))
+	}
+	p.title, p.loses = msg.Sprintf("Restore etcd from %s", b.Path), msg.Sentences(p.loses, c.rescueHint(b))
 	return c.restoreBackup(p, b)
 }
 
@@ -81,7 +84,7 @@ func (c *cluster) assumingMembers(p *plan, b backup) *plan {
 		return p
 	}
 	collected := c.filter(c.hasEtcd)
-	if b.store != nil && len(b.store.Members) > len(collected) {
+	if b.Content.Store != nil && len(b.Content.Store.Members) > len(collected) {
 		return c.withoutMemberList()
 	}
 	p.loses = msg.Sentences(p.loses, msg.Sprintf("The members are not known. Go on only if etcd ran on no node but %s. Otherwise collect the others too.", names(collected)))

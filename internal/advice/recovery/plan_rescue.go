@@ -25,13 +25,7 @@ func rescueData(c *cluster, root *report.Finding) *plan {
 	if len(sources) == 0 {
 		return nil
 	}
-	var written time.Time
-	for _, n := range sources {
-		if t := c.remains(n).Modified(); t.After(written) {
-			written = t
-		}
-	}
-	if saved && !written.IsZero() && b.time.After(written) {
+	if saved && !slices.ContainsFunc(sources, func(n *node) bool { return !b.supersedes(c.remains(n)) }) {
 		return nil
 	}
 	p := c.withoutUsableData(root, msg.Text("Writes that no member's files still hold are lost. An object may come back in an older version, or although it was deleted. "+
@@ -72,12 +66,20 @@ func rescueData(c *cluster, root *report.Finding) *plan {
 	return p
 }
 
+// supersedes reports that a rescue would add nothing to a backup: it is newer than the damaged files, or was rescued from them.
+func (b backup) supersedes(d *etcddata.Dir) bool {
+	if path.Base(b.Path) == planfiles.Rescued {
+		b.LastWrite = time.Time{}
+	}
+	return b.NewerThanFiles(d)
+}
+
 // rescueHint says how to keep what damaged files may have beyond a backup, for a distribution without the plan for that.
 func (c *cluster) rescueHint(b backup) msg.Text {
 	for _, n := range c.nodes {
-		if d := c.remains(n); d != nil && (d.Modified().IsZero() || !b.time.After(d.Modified())) {
+		if d := c.remains(n); d != nil && !b.supersedes(d) {
 			return msg.Sprintf("The damaged files on %s may still hold later changes. To keep them, stop the server, run %s, and collect and analyze again.",
-				n.name, "coldplane rescue "+shell.Quote(d.Path)+" --out "+shell.Quote(path.Join(path.Dir(b.path), planfiles.Rescued)))
+				n.name, "coldplane rescue "+shell.Quote(d.Path)+" --out "+shell.Quote(path.Join(path.Dir(b.Path), planfiles.Rescued)))
 		}
 	}
 	return ""
@@ -100,7 +102,7 @@ func (c *cluster) remains(n *node) *etcddata.Dir {
 		return d
 	}
 	for _, db := range c.database(n, d.Path) {
-		if d.DB.Size > 0 && (db.store == nil && !c.collectedEmpty(n, d) || db.store != nil && db.store.Records > 0) {
+		if d.DB.Size > 0 && (db.dir.Store == nil && !c.collectedEmpty(n, d) || db.dir.Store != nil && db.dir.Store.Records > 0) {
 			return d
 		}
 	}

@@ -35,7 +35,7 @@ func (s *rancherScript) renderEtcd(a action) bool {
 		// Older releases open the old data before they restore, and fail if it is damaged (rke2
 		// issue 3719). With etcd-s3 in the configuration, the path would be looked for in the bucket.
 		return s.resetCluster(a.node, msg.Text("Move the old etcd data aside and restore the snapshot with --cluster-reset."), s.setAside(a.node),
-			" --cluster-reset-restore-path="+shell.Quote(a.backup.path)+" --etcd-s3=false")
+			" --cluster-reset-restore-path="+shell.Quote(a.backup.Path)+" --etcd-s3=false")
 	case forceNew:
 		dir := s.at(a.node).EtcdDir
 		s.need(a.node, "test ! -e "+shell.Quote(s.resetFlag(a.node)), "the cluster was already reset here: start the service instead") // k3s pkg/cluster/managed.go
@@ -109,19 +109,19 @@ func (s *rancherScript) saveSnapshot(a saveSnapshot) bool {
 
 // checkSnapshot checks what a restore finds out only after every server is stopped.
 func (s *rancherScript) checkSnapshot(n *node, b backup) bool {
-	if !b.sealed { // k3s pkg/etcd/etcd.go, Restore, never skips the hash check
+	if !b.Sealed { // k3s pkg/etcd/etcd.go, Restore, never skips the hash check
 		return s.refuse(msg.Sprintf("No snapshot on the servers has a checksum, and %s restores none without one.", s.Title))
 	}
 	if servers := s.controlPlanes(); s.etcd == nil && len(servers) == 1 && s.at(n).Setting("server") != "" {
 		return s.refuse(msg.Sprintf("%s has joined other servers that are not in the input. Collect them too, because they may have newer data.", n.name))
 	}
-	file, token := shell.Quote(b.path), shell.Quote(s.tokenFile(n))
+	file, token := shell.Quote(b.Path), shell.Quote(s.tokenFile(n))
 	s.need(n, `test "$(head -c -32 `+file+` | sha256sum | cut -c 1-64)" = "$(tail -c 32 `+file+` | od -An -v -tx1 | tr -d ' \n')"`, "the snapshot is missing or its checksum does not match")
 	// The key of the bootstrap data is named after the token's password (k3s pkg/cluster/encrypt.go).
 	s.need(n, `grep -qaF "/bootstrap/$(`+s.password(n)+` | tr -d '\n' | sha256sum | cut -c 1-12)" `+file+" && test -s "+token,
 		"server/token and the configuration need the token that the cluster had when the snapshot was taken")
 	s.needConfiguredToken(n)
-	s.needRoom(n, "3", b.path)
+	s.needRoom(n, "3", b.Path)
 	return true
 }
 

@@ -53,6 +53,11 @@ func TestRescueOrRestore(t *testing.T) {
 		root, _ := damagedRoot(t, time.Hour)
 		expectAdvice(t, analyzed(t, time.Time{}, root), "restore-snapshot", `snapshot restore /var/backups/`, "rescue")
 	})
+	t.Run("an older snapshot that was copied to the node later", func(t *testing.T) {
+		root, _ := damagedRoot(t, time.Hour)
+		replaceIn(t, root+"/host/backups.json", `"sealed"`, `"lastWrite": "2026-12-25T00:00:00Z", "sealed"`)
+		expectAdvice(t, analyzed(t, time.Time{}, root), "rescue", `rescue \S+/data/cp1 /var/backups/`, "")
+	})
 	t.Run("nothing to read", func(t *testing.T) {
 		root, db := damagedRoot(t, 0)
 		if err := os.WriteFile(db, make([]byte, 1<<16), 0o600); err != nil {

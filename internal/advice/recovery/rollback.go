@@ -27,7 +27,7 @@ func RollBack(e *analyze.Engine, platform shell.Platform, r *report.Report, file
 	if nodes := c.filter((*node).orderInDoubt); len(nodes) > 0 {
 		return nil, fmt.Errorf("it is not certain which input shows the present state of %s", names(nodes))
 	}
-	found := slices.DeleteFunc(c.backups(), func(b backup) bool { return b.path != file })
+	found := slices.DeleteFunc(c.backups(), func(b backup) bool { return b.Path != file })
 	switch {
 	case len(found) == 0:
 		return nil, fmt.Errorf("no bundle lists %s as a snapshot on a node with etcd. Put it into /var/backups there, with a name that ends in .db, and collect again", file)
@@ -35,7 +35,7 @@ func RollBack(e *analyze.Engine, platform shell.Platform, r *report.Report, file
 		return nil, fmt.Errorf("%s and %s both have a file %s. Rename the one to restore, and collect again", found[0].node.name, found[1].node.name, file)
 	}
 	b := found[0]
-	b.time = time.Time{} // it was copied there for this plan
+	b.ModTime = time.Time{} // it was copied there for this plan
 	p := c.assumingMembers(&plan{title: msg.Sprintf("Restore etcd from %s", file), loses: msg.Text("Every change in the whole cluster that is not in this snapshot is lost.")}, b)
 	if p.missing != nil {
 		return nil, fmt.Errorf("the plan also needs the bundles of %s", p.missing.what.String())

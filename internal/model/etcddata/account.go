@@ -45,12 +45,6 @@ type Account struct {
 	clientURLs []string // that the node's etcd advertises
 }
 
-// A Snapshot is a backup that can be restored. A bundle only lists it, so that its content is zero.
-type Snapshot struct {
-	etcddb.Restorable
-	Content
-}
-
 // OnNode is always there. Without evidence the account is empty.
 var OnNode = &analyze.Fact[*Account]{
 	Name: "etcddata.account", Ambient: true,
@@ -65,7 +59,7 @@ var OnNode = &analyze.Fact[*Account]{
 				a.Used = d
 			}
 		}
-		a.addSnapshots(c)
+		a.Snapshots = snapshotsOn(c)
 		a.findUsers(c)
 		a.rank()
 		return a, nil
@@ -96,16 +90,4 @@ func first(dirs []*Dir, ok func(*Dir) bool) *Dir {
 		return dirs[i]
 	}
 	return nil
-}
-
-func (a *Account) addSnapshots(c *analyze.Ctx) {
-	for _, file := range optional(etcddb.Restorables, c) {
-		s := &Snapshot{Restorable: file}
-		for _, db := range optional(etcddb.Backups, c) {
-			if cmp.Or(db.File.Compressed(), db.File.Origin) == file.Path {
-				s.Content = ContentOf(db)
-			}
-		}
-		a.Snapshots = append(a.Snapshots, s)
-	}
 }

@@ -28,15 +28,18 @@ type Difference struct {
 	Relation Relation
 	// Counted says that both databases were read whole, so that the fields about objects hold.
 	Counted bool
-	// Objects is how many were created or changed only here. What the control plane writes by itself does not count.
+	// Objects is how many were created, changed or deleted only here. What the control plane writes by itself does not count.
 	Objects int
 	// Example is the key, without its prefix, of the last of those.
 	Example string
 	// CopiedAt is the last raft entry that the other has of this one's last term, if it was copied while this one ran; else 0.
 	CopiedAt uint64
 
-	newest int64 // the revision of Example
+	newest int64 // the revision of Example, 0 if that was deleted
 }
+
+// ByProgress orders the data of one cluster's members by how much of its history they have.
+func ByProgress(a, b Content) int { return cmp.Compare(a.Revision, b.Revision) }
 
 // Beyond compares a directory with another.
 func (d *Dir) Beyond(other *Dir) Difference {
@@ -99,9 +102,16 @@ func (d *Difference) count(s, other *etcdstore.Store, fork int64) {
 			shared = max(shared, v.Rev.Main)
 		}
 	})
+	// A value that the other has from before they parted, and s lacks, was deleted in s.
+	eachKey(other, func(v etcdstore.Version) {
+		_, found := s.Latest(v.Key)
+		if name, ok := objectName(other, v); ok && !found && (v.Rev.Main <= shared || d.Relation == Ahead) && !hasPrefix(name, collected) {
+			d.Objects, d.Example = d.Objects+1, max(d.Example, name)
+		}
+	})
 	eachKey(s, func(v etcdstore.Version) {
-		name, isObject := strings.CutPrefix(v.Key, s.Prefix+"/")
-		if !isObject || v.Rev.Main <= shared || slices.ContainsFunc(routine, func(prefix string) bool { return strings.HasPrefix(name, prefix) }) {
+		name, isObject := objectName(s, v)
+		if !isObject || v.Rev.Main <= shared {
 			return
 		}
 		// What changes in a pod that both have is its status.
@@ -113,6 +123,19 @@ func (d *Difference) count(s, other *etcdstore.Store, fork int64) {
 		}
 	})
 }
+
+// objectName returns a key without its prefix. ok is false unless it is that of an object which is not routine.
+func objectName(s *etcdstore.Store, v etcdstore.Version) (name string, ok bool) {
+	name, ok = strings.CutPrefix(v.Key, s.Prefix+"/")
+	return name, ok && !hasPrefix(name, routine)
+}
+
+func hasPrefix(name string, prefixes []string) bool {
+	return slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(name, prefix) })
+}
+
+// collected are the keys that a control plane deletes again by itself.
+var collected = []string{"pods/", "jobs/", "certificatesigningrequests/", "secrets/kube-system/bootstrap-token-", "secrets/kube-system/kubeadm-certs"}
 
 // routine are the keys that a control plane writes again by itself.
 var routine = []string{"leases/", "masterleases/", "peerserverleases/", "events/", "minions/", "csinodes/", "pods/kube-system/", "services/endpoints/", "endpointslices/", "ranges/"}
@@ -147,7 +170,7 @@ func copiedAt(original, copied *walframe.Log) uint64 {
 // Describe names the objects of a difference that has some.
 func (d Difference) Describe() msg.Text {
 	if d.Objects == 1 {
-		return msg.Sprintf("the object %s", d.Example)
+		return msg.Sprintf("a change to %s", d.Example)
 	}
-	return msg.Sprintf("%d objects, such as %s", d.Objects, d.Example)
+	return msg.Sprintf("changes to %d objects, such as %s", d.Objects, d.Example)
 }

@@ -60,6 +60,11 @@ func (c Content) LastWrite() time.Time {
 	return last.Time
 }
 
+// Whole reports a database that was read, and that can be restored without a loss.
+func (c Content) Whole() bool {
+	return c.Store != nil && c.Store.Clean() && !c.Store.Lossy && len(c.Store.Lacks()) == 0
+}
+
 // firstWriteAfter is the earliest write that is known to be later than a time; zero without one, or without a time.
 func (c Content) firstWriteAfter(t time.Time) objects.Point {
 	if c.Store != nil && !t.IsZero() {

@@ -169,6 +169,11 @@ func (d *Dir) wentOnWithout(old *Dir) bool {
 	return !left.IsZero() && d.LastWrite().Sub(left) > accepted
 }
 
+// Uncompared reports an unused directory of which nothing shows whether it has what the cluster lacks.
+func (a *Account) Uncompared(d *Dir) bool {
+	return a.Used != nil && a.Used.DB != nil && d.ToUsed.Relation == "" && !d.archived() && !d.GivenUp && !d.Pending()
+}
+
 // Undone reports a restore that etcd has served, and has left for older data.
 func (a *Account) Undone(d *Dir) bool {
 	return slices.Contains(a.Stranded, d) && d.RestoredAfter(a.Used)

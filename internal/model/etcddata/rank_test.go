@@ -52,6 +52,8 @@ func TestRank(t *testing.T) {
 		"the old copy has the higher revision by now":   {original + renewals, original + orders, Diverged, 3, true, true},
 		"and was compacted":                             {original + "put /registry/events/a/e\n" + renewals + "compact 40\n", original + orders, Diverged, 3, true, true},
 		"a change of an object is lost":                 {original + renewals, original + "put /registry/configmaps/a/one\n", Diverged, 1, true, true},
+		"a deletion is lost":                            {original + renewals, original + "delete /registry/configmaps/a/one\n" + "put /registry/events/a/e\n", Diverged, 1, true, true},
+		"the last object was deleted":                   {original, original + "delete /registry/configmaps/a/two\n", Ahead, 1, true, true},
 		"only renewals are lost":                        {original + orders, original + renewals, Diverged, 0, false, false},
 		"a restore has replaced newer data":             {restored, original + orders, Ahead, 3, false, false},
 		"a restore was left again":                      {original + orders, restored, Behind, 0, true, true},

@@ -33,18 +33,18 @@ func holdingsOf(eng *analyze.Engine) (out []Holding) {
 		if err != nil || n.StoreOnly {
 			continue
 		}
-		add := func(path, origin string, c etcddata.Content, diff etcddata.Difference, users []string) {
-			out = append(out, Holding{n.Name, path, origin, c.Revision, c.LastWrite().UTC(), string(diff.Relation), diff.Objects, users})
+		add := func(path, origin string, revision int64, written time.Time, diff etcddata.Difference, users []string) {
+			out = append(out, Holding{n.Name, path, origin, revision, written.UTC(), string(diff.Relation), diff.Objects, users})
 		}
 		for _, d := range a.Dirs {
 			origin := string(d.Origin)
 			if d.DB == nil && (d.Err == nil || bundle.IsAbsent(d.Err)) {
 				origin = "no database"
 			}
-			add(d.Path, origin, d.Content, d.ToUsed, usersOf(a, d))
+			add(d.Path, origin, d.Revision, d.LastWrite(), d.ToUsed, usersOf(a, d))
 		}
 		for _, s := range a.Snapshots {
-			add(s.Path, "snapshot", s.Content, s.Beyond(cmp.Or(a.Used, &etcddata.Dir{}).Content), nil)
+			add(s.Path, "snapshot", s.Revision, s.LastWrite, s.Content.Beyond(cmp.Or(a.Used, &etcddata.Dir{}).Content), nil)
 		}
 	}
 	return out
@@ -82,7 +82,7 @@ func holdingsText(w io.Writer, all []Holding) {
 			written = bundle.FormatTime(h.LastWrite)
 		}
 		if h.OwnObjects > 0 {
-			compared += ", " + plaintext.Count(h.OwnObjects, "object") + " only here"
+			compared += ", " + plaintext.Count(h.OwnObjects, "object") + " changed only here"
 		}
 		plaintext.Row(w, h.Node, h.Path, h.Origin, revision, written, compared, cmp.Or(strings.Join(h.UsedBy, ", "), "-"))
 	}
