@@ -35,15 +35,11 @@ func (r *run) backups(ctx context.Context) (out []hostfacts.Backup) {
 	defer cancel()
 	verified := false
 	for files := range slices.Chunk(r.backupFiles(), maxBackups) {
-		var found []hostfacts.Backup
-		for _, b := range files {
-			if r.readBackup(ctx, &b, describeBackup) {
-				found = append(found, b)
-			}
-		}
-		slices.SortStableFunc(found, newestFirst)
-		for _, b := range found {
-			judged := !verified && !r.dry && (b.Sealed || len(out) < maxBackups)
+		found := r.dated(ctx, hashing, files)
+		for i, b := range found {
+			// A plan prefers a verified snapshot, so none may be older than one that was not read.
+			wanted := !verified || slices.ContainsFunc(found[i:], func(b hostfacts.Backup) bool { return b.Verified })
+			judged := wanted && !b.Verified && !r.dry && (b.Sealed || len(out) < maxBackups)
 			ok := !judged || r.readBackup(hashing, &b, judgeBackup) || hashing.Err() != nil
 			if ok && (len(out) < maxBackups || b.Verified) {
 				out, verified = append(out, b), verified || b.Verified
@@ -54,6 +50,22 @@ func (r *run) backups(ctx context.Context) (out []hostfacts.Backup) {
 		}
 	}
 	return out
+}
+
+// dated returns those of some files that look like snapshots, the newest data first. It reads a compressed one
+// whole, until hashing ends, if the time of its file allows it to be the newest.
+func (r *run) dated(ctx, hashing context.Context, files []hostfacts.Backup) (found []hostfacts.Backup) {
+	for _, b := range files {
+		ok := r.readBackup(ctx, &b, describeBackup)
+		if ok && b.Compressed && !r.dry && (found == nil || b.ModTime.After(found[0].Taken())) {
+			ok = r.readBackup(hashing, &b, judgeBackup) || hashing.Err() != nil
+		}
+		if ok {
+			found = append(found, b)
+			slices.SortStableFunc(found, newestFirst)
+		}
+	}
+	return found
 }
 
 func newestFirst(a, b hostfacts.Backup) int { return b.Taken().Compare(a.Taken()) }
@@ -82,10 +94,13 @@ func (r *run) readBackup(ctx context.Context, b *hostfacts.Backup, test func(con
 }
 
 // judgeBackup sets Verified, and reports whether a file can be restored. A compressed one cannot be
-// read page by page without room on the disk, so its checksum decides.
+// read page by page without room on the disk, so its checksum decides, and it is dated here.
 func judgeBackup(ctx context.Context, f io.ReaderAt, b *hostfacts.Backup) bool {
 	if b.Compressed {
 		b.Verified, _ = unpack.ChecksumMatches(ctx, f, b.Size) // what cannot be read is no backup
+		if b.Verified {
+			b.LastWrite = dbcheck.LastRenewal(ctx, f, b.Size, b.ModTime)
+		}
 		return b.Verified
 	}
 	v, err := dbcheck.Check(ctx, f, b.Size)

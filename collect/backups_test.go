@@ -66,20 +66,16 @@ func TestBackupsAreVerified(t *testing.T) {
 		}
 		return b.String()
 	}
-	var gz strings.Builder
-	w := gzip.NewWriter(&gz)
-	if _, err := io.WriteString(w, good); err != nil || w.Close() != nil {
-		t.Fatal(err)
-	}
+	gz := gzipped(t, good)
 	wrong := string(db) + strings.Repeat("x", sha256.Size)
 	for name, c := range map[string]struct {
 		files [][2]string // the newest first
 		want  string
 	}{
 		"zip":                         {[][2]string{{"a.db.zip", zipped(good)}, {"b.db", good}}, "a.db.zip verified, b.db"},
-		"gzip":                        {[][2]string{{"a.db.gz", gz.String()}}, "a.db.gz verified"},
+		"gzip":                        {[][2]string{{"a.db.gz", gz}}, "a.db.gz verified"},
 		"wrong checksum":              {[][2]string{{"a.db", wrong}, {"b.db.zip", zipped(wrong)}, {"c.db", good}}, "c.db verified"},
-		"unfinished downloads":        {[][2]string{{"a.db", good[:len(db)-8192]}, {"b.db.gz", gz.String()[:gz.Len()-20]}, {"c.db.zip", zipped(good)[:300]}, {"d.db", good}}, "d.db verified"},
+		"unfinished downloads":        {[][2]string{{"a.db", good[:len(db)-8192]}, {"b.db.gz", gz[:len(gz)-20]}, {"c.db.zip", zipped(good)[:300]}, {"d.db", good}}, "d.db verified"},
 		"damaged before it was saved": {[][2]string{{"a.db", withChecksum([]byte(strings.ReplaceAll(string(db), `{"id"`, `["id"`)))}, {"b.db", good}}, "b.db verified"},
 		"not a database":              {[][2]string{{"a.db.zip", zipped("text")}, {"b.db", good}}, "b.db verified"},
 		"behind many copies":          {append(slices.Repeat([][2]string{{"", string(db)}}, maxBackups+2), [2]string{"z.db", good}), "z.db verified"},
@@ -113,22 +109,26 @@ func TestBackupsAreVerified(t *testing.T) {
 func TestBackupsAreDatedByTheirData(t *testing.T) {
 	n := newTree(t)
 	monday := time.Date(2026, 1, 5, 0, 0, 0, 0, time.UTC)
-	for age, name := range []string{"monday.db", "tuesday.db"} { // the older data was copied last
+	for age, name := range []string{"monday.db.gz", "tuesday.db", "wednesday.db"} { // the older data was copied last
 		db, err := storetest.Build("member 1 name=cp1 peer=https://10.0.0.11:2380\nput /registry/configmaps/a/b count=2000 size=900\nobject\n" +
 			"{apiVersion: coordination.k8s.io/v1, kind: Lease, metadata: {name: a, namespace: kube-system}, spec: {renewTime: '" +
 			monday.AddDate(0, 0, age).Format("2006-01-02T15:04:05.000000Z") + "'}}\nend\nput /registry/configmaps/a/c")
 		if err != nil {
 			t.Fatal(err)
 		}
-		n.put("var/backups/"+name, withChecksum(db))
+		content := withChecksum(db)
+		if age == 0 {
+			content = gzipped(t, content)
+		}
+		n.put("var/backups/"+name, content)
 		if err := os.Chtimes(filepath.Join(n.dir, "var/backups", name), time.Time{}, time.Now().Add(-time.Duration(age)*time.Hour)); err != nil {
 			t.Fatal(err)
 		}
 	}
 	files, _ := n.collected(func(*Options) {})
 	got := listedBackups(t, files)
-	if len(got) != 2 || got[0].Path != "/var/backups/tuesday.db" || !got[0].Verified || got[0].Revision != 2003 || !got[1].LastWrite.Equal(monday) {
-		t.Errorf("want the verified tuesday.db at revision 2003, then monday.db: %+v", got)
+	if len(got) != 3 || got[0].Path != "/var/backups/wednesday.db" || !got[1].Verified || got[0].Revision != 2003 || !got[2].LastWrite.Equal(monday) {
+		t.Errorf("want wednesday.db at revision 2003, the verified tuesday.db, then monday.db.gz: %+v", got)
 	}
 }
 
@@ -142,4 +142,14 @@ func listedBackups(t *testing.T, files map[string]string) (listed []hostfacts.Ba
 		}
 	}
 	return listed
+}
+
+func gzipped(t *testing.T, content string) string {
+	t.Helper()
+	var b strings.Builder
+	w := gzip.NewWriter(&b)
+	if _, err := io.WriteString(w, content); err != nil || w.Close() != nil {
+		t.Fatal(err)
+	}
+	return b.String()
 }

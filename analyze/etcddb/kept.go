@@ -145,9 +145,13 @@ func stillCompressed(c *analyze.Ctx, known []Restorable) []Restorable {
 			continue
 		}
 		ok, _ := unpack.ChecksumMatches(c.Context(), content, content.Size()) // what cannot be read is no backup
+		b := hostfacts.Backup{Path: f.Origin, Size: f.Size, ModTime: f.ModTime, Sealed: true, Verified: true, Compressed: true}
+		if ok {
+			b.LastWrite = dbcheck.LastRenewal(c.Context(), content, content.Size(), f.ModTime)
+		}
 		content.Close()
 		if ok {
-			return []Restorable{{hostfacts.Backup{Path: f.Origin, Size: f.Size, ModTime: f.ModTime, Sealed: true, Verified: true, Compressed: true}, f.Ref()}}
+			return []Restorable{{b, f.Ref()}}
 		}
 	}
 	return nil

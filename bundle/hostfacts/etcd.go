@@ -18,7 +18,7 @@ type Backup struct {
 	Verified   bool `json:"verified,omitempty"`
 	Compressed bool `json:"compressed,omitempty"` // Sealed and Verified are then about its content
 	// Revision and LastWrite, the last renewal of a Lease, date the data whenever the file was copied.
-	// They are zero for a compressed file, and in bundles of earlier releases.
+	// Bundles of earlier releases have neither. A compressed file has only LastWrite, if it is Verified.
 	Revision  int64     `json:"revision,omitempty"`
 	LastWrite time.Time `json:"lastWrite,omitzero"`
 }
