@@ -113,6 +113,9 @@ func Choose(dbs etcddb.DBs) *etcddb.DB {
 		return r
 	}
 	for _, d := range dbs {
+		if d.Store != nil && d.Store.Clean() && d.Streamed() && d.Dir != nil && !d.InUse() { // it was renamed under the running etcd
+			return d
+		}
 		if d.Store == nil || d.Store.Records == 0 || d.Dir != nil && !d.InUse() && dbs.Live() != d && slices.ContainsFunc(dbs, (*etcddb.DB).InUse) {
 			continue
 		}

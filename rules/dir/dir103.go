@@ -85,7 +85,7 @@ func emptyDataDir(p *analyze.Pass) error {
 	if d != nil {
 		what, at, err = lacks(p.Node(), d)
 		if what == "" {
-			if f := cmp.Or(startedWithout(p, etcd, ds, d), serverStartedEmpty(p, ds, d)); f != nil {
+			if f := cmp.Or(startedWithout(p, etcd, ds, d), serverStartedEmpty(p, ds, d), emptyBesidePeers(p)); f != nil {
 				p.Report(withLostData(p, *f))
 				return nil
 			}

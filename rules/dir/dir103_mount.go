@@ -1,6 +1,7 @@
 package dir
 
 import (
+	"cmp"
 	"path"
 	"slices"
 	"strings"
@@ -28,7 +29,11 @@ func withLostData(p *analyze.Pass, f analyze.Finding) analyze.Finding {
 	}
 	data := etcddata.Of(p)
 	others := slices.DeleteFunc(slices.Clone(data.Spares), func(d *etcddata.Dir) bool {
-		return !d.Member() || !f.ObservedAt.IsZero() && d.LastWrite().After(f.ObservedAt) // a copy of the new cluster
+		written := d.LastWrite()
+		if d.OfPlan() { // a plan keeps the times of files
+			written = cmp.Or(written, d.Modified())
+		}
+		return !d.Member() || !f.ObservedAt.IsZero() && written.After(f.ObservedAt) // a copy of the new cluster
 	})
 	if !ok || empty.Disk != nil || len(others) == 0 {
 		return f

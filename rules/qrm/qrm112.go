@@ -15,6 +15,7 @@ import (
 	"coldplane/internal/model/config"
 	"coldplane/internal/model/defect"
 	"coldplane/internal/model/episode"
+	"coldplane/internal/model/etcddata"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -36,6 +37,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Since:  "v0.1",
 	},
 	Wants: []analyze.Need{etcdwal.OnNode, etcdctl.OnNode, logs.OnNode, config.ControlPlane, quorum.Joined},
+	Uses:  []analyze.Need{etcddata.OnNode},
 	Run:   differentClusters,
 })
 

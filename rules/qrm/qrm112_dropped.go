@@ -6,6 +6,7 @@ import (
 	"coldplane/analyze"
 	"coldplane/analyze/quorum"
 	"coldplane/internal/model/defect"
+	"coldplane/internal/model/etcddata"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
@@ -29,7 +30,7 @@ func droppedMajority(p *analyze.Pass) {
 		for _, keeper := range own {
 			var gone []*quorum.Source
 			for _, s := range own {
-				if s.Find(s.Self) != nil && s.Find(keeper.Self) != nil && keeper.Find(s.Self) == nil {
+				if s.Find(s.Self) != nil && s.Find(keeper.Self) != nil && keeper.Find(s.Self) == nil && !etcddata.On(p, keeper.Node).EmptyBeside(etcddata.On(p, s.Node)) {
 					gone = append(gone, s)
 				}
 			}

@@ -90,7 +90,7 @@ func integrity(p *analyze.Pass) error {
 			say(sev, msg.Sentences(msg.Sprintf("Snapshot %s is damaged.", file), damageFound(d)), pages(m)...)
 			continue
 		}
-		if gone := required(m.s); len(gone) > 0 {
+		if gone := required(m.s); len(gone) > 0 && !m.db.Streamed() {
 			say(report.Medium, msg.Sprintf("Snapshot %s is not a backup of a Kubernetes cluster. The file is intact, but it has no %s.", file, msg.List(gone, 0)), analyze.See(m.db.Ref(), fmt.Sprintf("%d live keys", m.s.Live)))
 			continue
 		}

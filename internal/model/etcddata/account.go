@@ -16,6 +16,7 @@ import (
 	"coldplane/analyze/provenance"
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
+	"coldplane/bundle"
 )
 
 // An Account describes the data directories and snapshots of a node.
@@ -67,8 +68,11 @@ var OnNode = &analyze.Fact[*Account]{
 }
 
 // Of returns the account of a rule's node.
-func Of(p *analyze.Pass) *Account {
-	a, _ := OnNode.Try(p, p.Node())
+func Of(p *analyze.Pass) *Account { return On(p, p.Node()) }
+
+// On returns the account of any node.
+func On(p *analyze.Pass, n *bundle.Node) *Account {
+	a, _ := OnNode.Try(p, n)
 	return cmp.Or(a, &Account{})
 }
 

@@ -102,10 +102,11 @@ func (d *Difference) count(s, other *etcdstore.Store, fork int64) {
 			shared = max(shared, v.Rev.Main)
 		}
 	})
-	// A value that the other has from before they parted, and s lacks, was deleted in s.
+	// Where s has no tombstone any more, it has deleted what the other has from before they parted.
 	eachKey(other, func(v etcdstore.Version) {
-		_, found := s.Latest(v.Key)
-		if name, ok := objectName(other, v); ok && !found && (v.Rev.Main <= shared || d.Relation == Ahead) && !hasPrefix(name, collected) {
+		ours, found := s.Latest(v.Key)
+		deleted := ours.Tombstone && ours.Rev.Main >= min(v.Rev.Main, fork) || !found && (v.Rev.Main <= shared || d.Relation == Ahead)
+		if name, ok := objectName(other, v); ok && deleted && !hasPrefix(name, collected) {
 			d.Objects, d.Example = d.Objects+1, max(d.Example, name)
 		}
 	})

@@ -227,3 +227,10 @@ func (a *Account) FellowOf(other *Dir) *Dir {
 	all := slices.Concat(a.Contenders, a.Spares)
 	return cmp.Or(first(all, func(d *Dir) bool { return d.Path == other.Path && fits(d) }), first(all, fits))
 }
+
+// EmptyBeside reports a member of another node's cluster that has founded an empty one. The same flags give it the same IDs.
+func (a *Account) EmptyBeside(other *Account) bool {
+	d, theirs := a.Used, other.Used
+	return d != nil && theirs != nil && d.Cluster != "" && d.Log != nil && d.EmptyBeside(theirs.Content) &&
+		slices.ContainsFunc(theirs.Members(), func(m etcdstore.Member) bool { return m.ID == d.Log.Identity.Node })
+}

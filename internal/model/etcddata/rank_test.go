@@ -11,6 +11,7 @@ import (
 	"coldplane/analyze/etcdstore/storetest"
 	"coldplane/analyze/etcdwal"
 	"coldplane/bundle"
+	"coldplane/bundle/decode/walframe"
 )
 
 // dirWith returns a directory whose database is a spec of storetest. A restore has a raft index below its revision.
@@ -71,5 +72,24 @@ func TestRank(t *testing.T) {
 				t.Errorf("contends: %t, stranded: %t", contends, stranded)
 			}
 		})
+	}
+}
+
+func TestEmptyBesideItsPeers(t *testing.T) {
+	member := func(id uint64, uid, more string) *Account {
+		d := dirWith(t, "/used", original+"object\n{apiVersion: v1, kind: Namespace, metadata: {name: kube-system, uid: "+uid+"}}\nend\n"+more)
+		d.Log = &walframe.Log{}
+		d.Log.Identity.Node = id
+		return &Account{Used: d}
+	}
+	const setUp = "put /registry/configmaps/kube-system/kubeadm-config\n"
+	peer := member(2, "old", setUp)
+	if !member(1, "new", "").EmptyBeside(peer) {
+		t.Error("a listed member with a new cluster is not empty")
+	}
+	for name, a := range map[string]*Account{"forced": member(1, "old", setUp), "set up again": member(1, "new", setUp), "not listed": member(7, "new", "")} {
+		if a.EmptyBeside(peer) {
+			t.Errorf("%s: empty", name)
+		}
 	}
 }

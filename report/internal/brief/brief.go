@@ -185,6 +185,8 @@ func (b *Brief) ok(r *report.Report, say *words.Words) {
 		b.Title = say.T("No incident found in what could be checked of %s", where)
 	case r.Verdict.UserPlane == report.PlaneDown, r.Verdict.UserPlane == report.PlaneDegraded:
 		b.Title = say.T("Workloads are not ready, but no control plane incident was found on %s", where)
+	case r.Verdict.Starting:
+		b.Title = say.T("The control plane is still starting on %s. Collect again in a few minutes", where)
 	case !r.SeenWorking() && (risks || unread):
 		b.Title = say.T("No incident in the files of %s. They do not show whether the control plane is running", where)
 	case !r.SeenWorking():

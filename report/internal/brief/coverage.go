@@ -152,7 +152,7 @@ func coverage(r *report.Report, say *words.Words) string {
 	if r.AsOf == nil && r.ExpiryAsOf == nil {
 		parts = append(parts, say.T("Expiry checks need --as-of."))
 	}
-	if r.Verdict.Control == report.PlaneUnknown && r.Plan == nil && !r.Worst().AtLeast(report.High) {
+	if r.Verdict.Control == report.PlaneUnknown && !r.Verdict.Starting && r.Plan == nil && !r.Worst().AtLeast(report.High) {
 		rest := say.T("For the rest, run sudo coldplane collect on the node.")
 		if slices.ContainsFunc(r.Verdict.Collect, func(c report.Collect) bool { return strings.HasPrefix(c.Command, "oc ") }) {
 			rest = say.T("For the rest, add a must-gather, an etcd backup or a sosreport.")

@@ -219,6 +219,7 @@
 "No incident found in what could be checked of %s": "%s에서 검사할 수 있었던 범위에는 장애가 없습니다"
 "No incident in the files of %s. They do not show whether the control plane is running": "%s의 파일에는 장애가 없습니다. 컨트롤 플레인이 실행 중인지는 파일로 알 수 없습니다"
 "No problems in the files of %s. They do not show whether the control plane is running": "%s의 파일에는 문제가 없습니다. 컨트롤 플레인이 실행 중인지는 파일로 알 수 없습니다"
+"The control plane is still starting on %s. Collect again in a few minutes": "%s의 컨트롤 플레인이 아직 시작 중입니다. 몇 분 뒤에 다시 수집하십시오"
 "Expiry is as of today, because the input has no time": "입력에 시각 정보가 없어 만료는 오늘 기준입니다"
 "For the rest, run sudo coldplane collect on the node.": "나머지를 검사하려면 노드에서 sudo coldplane collect를 실행하십시오."
 "Not checked because of an error: %s": "오류로 검사하지 못함: %s"

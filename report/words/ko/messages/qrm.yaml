@@ -337,3 +337,4 @@
 "A firewall or a missing route blocks etcd's connections between %s and %s. Both members run, and each gets \"no route to host\" from the other.": "방화벽이나 누락된 경로 때문에 %s과(와) %s 사이의 etcd 연결이 막혀 있습니다. 두 멤버 모두 실행 중이며, 서로에게서 \"no route to host\" 오류를 받습니다."
 "etcd exits at startup, because its data differs from that of the other members. They agree with each other.": "데이터가 다른 멤버들과 달라 etcd가 시작하자마자 종료됩니다. 다른 멤버들의 데이터는 서로 일치합니다."
 "Only the image's tag on %s names this version. At its last logged start, etcd on %s was %s.": "%s의 이미지 태그에만 이 버전이 적혀 있습니다. 로그에 남은 마지막 시작 때 %s의 etcd 버전은 %s입니다."
+"it cannot pass its probes without quorum": "쿼럼이 없어 프로브를 통과하지 못했습니다"
