@@ -3,6 +3,7 @@ package sta
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"time"
 
 	"coldplane/analyze"
@@ -180,9 +181,30 @@ func (j *judgement) noProcess(now health.Interval) {
 	if err != nil || d.Component(j.name) == nil {
 		return
 	}
-	j.p.Report(analyze.Finding{Subject: j.name, Severity: down(j.status.Component), Text: msg.Sprintf("%s has a manifest but is not running.", j.name),
+	f := analyze.Finding{Subject: j.name, Severity: down(j.status.Component), Text: msg.Sprintf("%s has a manifest but is not running.", j.name),
 		Evidence: []analyze.Evidence{analyze.See(now.Ref, "no such process"), analyze.Expect(d.Component(j.name).File().Ref(), j.name)},
-		Defect:   defect.NeverStarted})
+		Defect:   defect.NeverStarted}
+	if line, ok := j.hangingMirrorPod(); ok {
+		f.Kind, f.Reason, f.Confidence, f.Defect, f.Evidence = report.Fault, reason.StartFailed, report.Probable, defect.MirrorPodHangs, append(f.Evidence, line)
+		f.Text = msg.Text("The kubelet has not started etcd yet, because it waits for an API server that hangs without etcd. It first tries to delete the mirror pod of the old manifest.")
+	}
+	j.p.Report(f)
+}
+
+// hangingMirrorPod finds a recent timeout of the kubelet's request to delete etcd's mirror pod.
+func (j *judgement) hangingMirrorPod() (line analyze.Evidence, ok bool) {
+	const threeTimeouts = 2 * time.Minute
+	run, ok := j.node.Of(component.Kubelet).Latest()
+	if !ok || run.Log == nil || run.Ended() || j.status.Component != component.Etcd || j.node.Of(component.APIServer).Now().State == health.Down {
+		return line, false
+	}
+	for _, t := range slices.Concat(run.Log.Errors, run.Log.Foreign) {
+		l := t.Last
+		if l.Message == "Failed deleting a mirror pod" && strings.Contains(l.Excerpt, "kube-system/etcd-") && strings.Contains(l.Text(), "Timeout") && j.node.End.Sub(l.Time) < threeTimeouts {
+			return analyze.Context(run.Log.Stream.Ref(l.Number, l.Offset), l.Excerpt), true
+		}
+	}
+	return line, false
 }
 
 // exited reports a component whose latest run has ended.

@@ -10,6 +10,7 @@ import (
 	"coldplane/analyze"
 	"coldplane/analyze/cri"
 	"coldplane/analyze/logs"
+	"coldplane/analyze/logs/scan"
 	"coldplane/analyze/logs/signature"
 	"coldplane/internal/diagnosis/observe/process"
 	"coldplane/internal/model/component"
@@ -60,6 +61,10 @@ func (j *judgement) end(run process.Run) *ending {
 	switch code := run.ExitCode(); {
 	case run.Container != nil && run.Container.Reason == "OOMKilled" || run.Log != nil && run.Log.Result == "oom-kill" || j.kernelKill(e):
 		e.reason, e.cause, e.words = reason.OutOfMemory, msg.Text("it ran out of memory (OOMKilled)"), ""
+	case run.Failed() && j.awaitedQuorum(e):
+		e.reason, e.cause, e.words, e.errors = reason.PeerSilent, msg.Text("it cannot pass its probes without quorum"), "", nil
+	case e.reason == reason.FatalError && code != 137 && e.awaitedEtcd():
+		e.reason, e.cause = reason.DependencyUnavailable, causeByClass[logs.ClassStore]
 	case (code == 137 || code == 143 || run.Terminated()) && j.probeKill(e):
 		e.reason, e.cause, e.words = reason.ProbeFailed, msg.Text("its liveness probe failed"), ""
 	case code == 137:
@@ -108,6 +113,29 @@ func (j *judgement) kernelKill(e *ending) bool {
 		}
 	}
 	return false
+}
+
+// awaitedQuorum reports an etcd container that was looking for a leader up to its end, and had no fatal error.
+// The kubelet ends it when its startup probe runs out, and logs that only at a higher verbosity.
+func (j *judgement) awaitedQuorum(e *ending) bool {
+	run, words := e.run.Log, e.run.Words()
+	if e.of != component.Etcd || e.run.Container == nil || run == nil || j.log == nil || e.run.Lasted() < time.Minute ||
+		words != nil && (words.Signature != nil || words.Line.Level == 'F' || reason.ClassOf(words.Reason).NamesCause() || words.Reason == reason.Panic) {
+		return false
+	}
+	return slices.ContainsFunc(j.log.NoQuorum(), func(p logs.Period) bool {
+		return run.To.Sub(p.From) > time.Minute/2 && run.To.Sub(p.To) < 10*time.Second
+	})
+}
+
+// awaitedEtcd reports an API server whose requests to etcd timed out up to its end. The hook that then gives up does not say why.
+func (e *ending) awaitedEtcd() bool {
+	const hookTimeout = 30 * time.Second // the shortest
+	run := e.run.Log
+	return e.of == component.APIServer && run != nil && e.run.Lasted() >= hookTimeout && slices.ContainsFunc(run.Errors, func(t scan.Template) bool {
+		unanswered := strings.Contains(t.Last.Error, "code = Unavailable") || strings.Contains(t.Last.Error, "code = DeadlineExceeded")
+		return t.Last.Message == "retrying of unary invoker failed" && unanswered && t.Count > 1 && run.To.Sub(t.Last.Time) < hookTimeout/2
+	})
 }
 
 // probeKill looks for a failed liveness probe of the component before its end.

@@ -147,6 +147,7 @@ var plain = [defect.Plains]steps{
 	defect.KubeletWaits:          {{Text: "Find out in the machine's log why what the kubelet waits for is not ready."}},
 	defect.TimeServerUnreachable: {{Text: "Allow UDP port 123 to the NTP servers, or configure ones that the node can reach (machine.time.servers on Talos). etcd does not start until the clock is synchronized."}},
 	defect.RuntimeExits:          {{Text: "Fix the cause of the error, then restart the service that starts the container runtime. Running containers are not affected."}},
+	defect.MirrorPodHangs:        {look.Do("Wait a few minutes until those requests have timed out, or restart the kubelet.")},
 	defect.NeverStarted:          {look.Logs("Check that the kubelet is running, and read its last errors.", component.Kubelet)},
 	defect.Recovered:             {{Text: "No action is needed now. If it exits again, read the log of the run that failed."}},
 	defect.OthersHang:            {look.Host("Find the disk or network mount that these processes wait for. The control plane is affected only if it uses the same one.", "ps -eo pid,stat,wchan:32,comm | awk '$2 ~ /D/'; findmnt --real")},

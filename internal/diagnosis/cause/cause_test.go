@@ -40,6 +40,13 @@ func TestLinks(t *testing.T) {
 	lacksKey.Evidence = []report.Evidence{{Path: "encryption.yaml"}}
 	otherFile := differs
 	differs.Evidence = lacksKey.Evidence
+	learner := faultOf(component.EtcdCluster, reason.MemberNotStarted, "member")
+	learner.Node, learner.Impact, learner.Args.Member = "", Breaking, "cp3"
+	probedOn := func(node string) Hypothesis {
+		h := symptom(component.Endpoint, reason.EndpointUnusable)
+		h.Node, h.Evidence = "", []report.Evidence{{Node: node}}
+		return h
+	}
 	for name, c := range map[string]struct {
 		Case
 		a, b Hypothesis
@@ -50,6 +57,9 @@ func TestLinks(t *testing.T) {
 		"another kubelet's credentials":      {Case{}, faultOf(component.PKI, reason.KubeletCredentialBroken, "kubelet.conf"), otherKubelet, ""},
 		"kubeadm has said why it stops":      {Case{}, faultOf(component.Etcd, reason.SlowDisk, "disk"), refusal, ""},
 		"no API without etcd":                {Case{}, flag, refused, "provider-down"},
+		"its probe fails without etcd":       {Case{}, flag, symptom(component.APIServer, reason.Killed), "provider-down"},
+		"the API beside a learner":           {Case{}, learner, probedOn("cp3"), "consequence"},
+		"the API beside a voter":             {Case{}, learner, probedOn("cp2"), ""},
 		"etcd answered":                      {toEtcd(report.NeedMet), flag, refused, ""},
 		"etcd has not read the flag":         {Case{Up: []Party{{"cp1", component.Etcd}}}, flag, refused, ""},
 		"the error names the full disk":      {Case{}, faultOf(component.Host, reason.DiskFull, "/"), symptom(component.Etcd, reason.DiskFull), "names-condition"},

@@ -49,11 +49,16 @@ func sameThing(a, b *Hypothesis) bool {
 	case a.is(reason.Config, reason.Version): // its process
 		return sameNode(a, b) && a.Component == b.Component
 	case a.is(reason.Membership): // its member, or the error that names it
-		return x.Member != "" && x.Member == b.Node || a.Grounds == report.GroundsNamed && len(a.Evidence) > 0 && pointsAt(b, a.Evidence[0])
+		return x.Member != "" && (x.Member == b.Node || b.fromOutside() && seenOnlyOn(b, x.Member)) || a.Grounds == report.GroundsNamed && len(a.Evidence) > 0 && pointsAt(b, a.Evidence[0])
 	case a.is(reason.Procedure, reason.Identity, reason.Outcome): // its machine
 		return b.Node != "" && a.Node == b.Node
 	}
 	return a.Subject == b.Subject || x.Address != "" && x.Address == y.Address || y.Object != "" && (x.Object == y.Object || strings.Contains(a.Subject, y.Object))
+}
+
+// seenOnlyOn reports that all evidence of a hypothesis is from one node.
+func seenOnlyOn(f *Hypothesis, node string) bool {
+	return len(f.Evidence) > 0 && !slices.ContainsFunc(f.Evidence, func(e report.Evidence) bool { return e.Node != node })
 }
 
 // citesFile reports that b cites the file that a is about.

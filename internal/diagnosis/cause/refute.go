@@ -18,7 +18,8 @@ func (c *search) refuted(a, b *Hypothesis) bool {
 	inside := b.about(component.Endpoint) && b.Kind == report.Fault && !b.fromOutside()
 	fromItsClients := a.fromOutside() && inside
 	harmlessStep := a.is(reason.Procedure) && a.Kind == report.Risk && b.Kind != report.Risk
-	if over || apart(a, b) || fromItsClients || harmlessStep || ofAnotherKubelet(a, b) || ofAnotherDisk(a, b) {
+	awaitsThem := a.says(reason.PeerSilent) && a.Kind == report.Symptom && b.says(reason.MembersDown)
+	if over || awaitsThem || apart(a, b) || fromItsClients || harmlessStep || ofAnotherKubelet(a, b) || ofAnotherDisk(a, b) {
 		return true
 	}
 	if c.aboutSameNeed(a, b) || interprets(a, b) && b.distance == observed { // two views of one fault may be dated differently

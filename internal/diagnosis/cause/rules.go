@@ -223,7 +223,7 @@ func (*search) cannotWork(a, b *Hypothesis) bool {
 func (c *search) providerDown(a, b *Hypothesis) bool {
 	saysWhy := b.namesSetting() || b.says(reason.KubeadmRefused) && b.Kind == report.Fault
 	givesUp := b.wraps() && b.is(reason.Unclassified, reason.Container) && !saysWhy
-	unhealthy := b.says(reason.ProbeFailed, reason.NotRunning) && b.about(component.APIServer) // it does not live without etcd
+	unhealthy := b.says(reason.ProbeFailed, reason.NotRunning, reason.Killed) && b.about(component.APIServer) // it does not live without etcd
 	if !b.waits() && !givesUp && !unhealthy {
 		return false
 	}

@@ -110,7 +110,7 @@ var kinds = map[report.Reason]Kind{
 	reason.RevisionWentBack:            {Favors: Anywhere.Of(reason.StaleAfterRestore)},
 
 	// A learner does not serve the API server beside it.
-	reason.MemberNotStarted:   {Effects: effects{Anywhere.Of(reason.MemberMismatch, reason.MemberRemoved), SameThing.Of(reason.DependencyUnavailable)}},
+	reason.MemberNotStarted:   {Effects: effects{Anywhere.Of(reason.MemberMismatch, reason.MemberRemoved), SameThing.Of(reason.DependencyUnavailable, reason.EndpointUnusable)}},
 	reason.StaleMember:        {Effects: effects{Anywhere.Of(reason.MemberMismatch, reason.MemberRemoved), SameThing.Of(reason.MembersDown, reason.KubeadmRefused)}},
 	reason.ClusterSplit:       {Effects: effects{Anywhere.Of(reason.DataDiverged, reason.CorruptAlarm, reason.StaleMember, reason.MemberNotStarted, reason.MemberMismatch, reason.MemberRemoved)}},
 	reason.ForceNewCluster:    {Effects: effects{Anywhere.Of(reason.ClusterSplit, reason.StaleMember, reason.MemberNotStarted, reason.MemberMismatch, reason.MemberRemoved)}},

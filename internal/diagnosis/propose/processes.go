@@ -13,6 +13,7 @@ import (
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/event"
 	"coldplane/internal/model/oom"
+	"coldplane/internal/model/reason"
 	"coldplane/internal/model/syserr"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -195,7 +196,10 @@ func (t outage) untilRepaired(r cause.Root) (out []cause.Lead) {
 		who, errs = t.Name(), append(t.lastWords(), t.lastingErrors()...)
 	}
 	all := t.repairs(errs)
-	if all == nil || len(errs) > 0 && errs[0].Unanswered() && t.To.Sub(all[len(all)-1].Time) > state.Lag {
+	if reason.ClassOf(r.Reason) == reason.Quota || len(errs) > 0 && errs[0].Step == syserr.Storage { // no change of a client makes room
+		all = slices.DeleteFunc(all, func(e report.Event) bool { return e.Component != component.Etcd })
+	}
+	if len(all) == 0 || len(errs) > 0 && errs[0].Unanswered() && t.To.Sub(all[len(all)-1].Time) > state.Lag {
 		return nil
 	}
 	l := cause.Lead{IsChange: true, Basis: cause.Repair, Grounds: report.GroundsOnset}

@@ -54,6 +54,7 @@ const (
 	TimeServerUnreachable
 	RuntimeExits
 	NeverStarted
+	MirrorPodHangs // the kubelet cannot delete it, and starts the new pod only afterwards
 	Recovered
 	OthersHang    // tasks that are not the control plane's
 	UnknownDevice // with errors

@@ -210,7 +210,7 @@ var OnNode = &analyze.Fact[*Node]{
 		n := &Node{End: e.end, Serving: e.probed(Interval{}).State == Up, Booted: e.booted(), NotJoined: e.notJoined(), JoinStopped: e.joinStopped(),
 			written: e.lastWrite(), collected: c.Node().Live || !c.Node().CollectedAt.IsZero(), by: map[report.ComponentName]*Status{}}
 		n.Judge = &over.Judge{Marks: new(sync.Map), Logs: e.logs, End: n.End, Booted: n.Booted, Serving: n.Serving, RuntimeReady: e.runtimeAnswered(), Mounts: optional(host.Mounts, c),
-			Components: map[report.ComponentName]*over.Component{}}
+			Written: e.acceptedWrite(), Components: map[report.ComponentName]*over.Component{}}
 		e.judge = n.Judge
 		n.add(e.runtimeStatus(), 0) // its shims log under its name, and outlive its runs
 		for _, p := range Programs {

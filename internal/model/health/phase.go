@@ -6,6 +6,7 @@ import (
 
 	"coldplane/analyze/host"
 	"coldplane/analyze/kubelet"
+	"coldplane/analyze/logs"
 	"coldplane/analyze/logs/scan"
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/objects"
@@ -62,10 +63,22 @@ func (e *evidence) lastWrite() time.Time {
 	return time.Time{}
 }
 
+// acceptedWrite is over.Judge.Written.
+func (e *evidence) acceptedWrite() func() time.Time {
+	set := optional(objects.OnNode, e.c)
+	if set == nil || len(set.Store.Alarms) > 0 {
+		return nil
+	}
+	return func() time.Time {
+		last, _ := set.LastWrite()
+		return last.Time
+	}
+}
+
 // Booting reports that the machine started moments ago, and that its control plane has neither
 // served nor crashed since. A log that merely ends soon after a boot does not show that.
 func (n *Node) Booting() bool {
-	if !n.collected || n.Booted.IsZero() || n.End.Sub(n.Booted) > bootTime || n.Serving || n.written.After(n.Booted) || n.kubeletStartsNothing() {
+	if !n.collected || n.Booted.IsZero() || n.End.Sub(n.Booted) > bootTime || n.Serving || n.written.After(n.Booted) || n.kubeletStartsNothing() || n.leaderlessSinceBeforeBoot() {
 		return false
 	}
 	return !slices.ContainsFunc(Programs, func(p Program) bool {
@@ -79,6 +92,13 @@ func (n *Node) Booting() bool {
 			sinceBoot := r.Began().IsZero() || r.Began().After(n.Booted)
 			return sinceBoot && (served || crashed)
 		})
+	})
+}
+
+// leaderlessSinceBeforeBoot reports a loss of quorum that the boot has neither caused nor ended.
+func (n *Node) leaderlessSinceBeforeBoot() bool {
+	return n.Judge != nil && n.Judge.Logs != nil && slices.ContainsFunc(n.Judge.Logs.NoQuorum(), func(p logs.Period) bool {
+		return p.Open && p.From.Before(n.Booted) && p.To.After(n.Booted)
 	})
 }
 

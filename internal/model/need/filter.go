@@ -158,6 +158,9 @@ func (a attempt) listenedAllAlong() bool {
 	var started time.Time
 	socket, f := a.at.sockets.Items[a.socket], a.Failure
 	if programOf(socket) == a.Provider.Component {
+		if run, ok := a.status.Latest(); ok && run.Ended() { // the socket is that of a later start
+			return false
+		}
 		started = a.status.Started()
 	} else if f.Measured() { // a load balancer or k3s, which may open a port long after it starts
 		for _, p := range a.at.processes.Items {

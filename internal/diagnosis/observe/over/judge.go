@@ -27,6 +27,9 @@ type Judge struct {
 	Components   map[report.ComponentName]*Component
 	Mounts       *host.List[hostfacts.Mount]
 
+	// Written returns the time of the last write in the node's database, unless that has an alarm. It may be nil.
+	Written func() time.Time
+
 	// Of the whole control plane:
 	Working   bool      // it was measured working
 	Restarted time.Time // the latest start of any component

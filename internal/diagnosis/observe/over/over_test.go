@@ -74,3 +74,13 @@ func TestAnAnswerEndsComplaintsOfTheRuntime(t *testing.T) {
 		}
 	}
 }
+
+func TestALaterWriteEndsRefusalsForSpace(t *testing.T) {
+	for written, want := range map[int]bool{2: true, 30: false} {
+		j := Judge{Logs: &logs.Node{}, End: end, Serving: true, Written: func() time.Time { return ago(written) }}
+		e := Error{Streak: streak.Even(ago(60), ago(10), 16), Stream: &logs.Stream{Result: &scan.Result{Last: end}}, Reason: reason.QuotaExceeded}
+		if j.Of(e).Over() != want {
+			t.Errorf("a write %d s ago: want %t", written, want)
+		}
+	}
+}

@@ -184,8 +184,11 @@ func (j *Judge) succeeded(e Error) bool {
 	return ok && e.precedes(at) || e.Reason == reason.QuotaExceeded && j.wroteAfter(e)
 }
 
-// wroteAfter reports that a Lease was acquired after an error, which takes a write to etcd.
+// wroteAfter reports that a Lease was acquired or renewed after an error, which takes a write to etcd.
 func (j *Judge) wroteAfter(e Error) bool {
+	if j.Written != nil && j.Serving && !e.Last.IsZero() && !e.Stream.Result.ZoneAssumed && j.Written().Sub(e.Last) > time.Second {
+		return true
+	}
 	at, ok := j.Logs.LastWrite()
 	return ok && !e.Last.IsZero() && at.Stream.Result.ZoneAssumed == e.Stream.Result.ZoneAssumed && e.precedes(at)
 }

@@ -62,7 +62,7 @@ func (j *Judge) Refutes(c report.ComponentName, s *logs.Stream, t scan.Template)
 	if !elsewhere && j.providerReturned(e) || j.localAPIReturned(e, text) || j.wonElection(e, t.Last.Caller) {
 		return true
 	}
-	return j.Of(e).Over() || e.Reason == "" && j.wroteAfter(e) && whileFull(e)
+	return j.Of(e).Over() || e.Reason == "" && whileFull(e) && j.wroteAfter(e)
 }
 
 // whileFull reports an error that came only while a full etcd refused the writes of its program.
