@@ -40,7 +40,7 @@ func (c *cluster) lead(headline *report.Finding) *plan {
 			}
 		}
 	}
-	if headline.Reason == reason.ForceNewCluster && len(c.filter(c.hasEtcd)) == 1 { // every start by a plan drops that flag
+	if headline.Reason == reason.ForceNewCluster && (len(c.filter(c.hasEtcd)) == 1 || c.keeperOf(headline) == nil) { // every start by a plan drops that flag
 		before = c.grave(misplaced...)
 	}
 	for _, c.cause = range slices.Concat(before, []*report.Finding{headline}, after) {

@@ -54,6 +54,7 @@ func TestKubeadmGetsThePatches(t *testing.T) {
 func TestPlansAfterAttemptedRepairs(t *testing.T) {
 	for _, c := range []struct{ input, plan, want, not string }{
 		{"restored-into-new-directory", "align-kubeadm-config", `member update.*Restart kube-controller-manager.*--etcd-data-dir /var/lib/etcd-restore`, `Stop etcd|etcd\.yaml`},
+		{"nospace", "free-space", `Confirm that the NOSPACE alarm is still set.*compact`, ""},
 		{"reset-half-restored", "restore-snapshot", `Confirm that.*Stop etcd.*kubelet-start.*kubeconfig kubelet.*start etcd on the restored.*phase kubelet-config`, ""},
 	} {
 		expectAdvice(t, analyzed(t, time.Time{}, testdata+"corpus/"+c.input), c.plan, c.want, c.not)
@@ -65,7 +66,7 @@ func TestUnknownIntentIsAChoice(t *testing.T) {
 	if r.Recovery != nil || len(r.Choices) != 2 {
 		t.Fatalf("%d choices: %s", len(r.Choices), r.Verdict.Summary)
 	}
-	for i, want := range [][2]string{{"/var/lib/etcd", "loses what only /data/etcd has"}, {"/data/etcd", "only /var/lib/etcd has"}} {
+	for i, want := range [][2]string{{"/var/lib/etcd", "loses what only /data/etcd has"}, {"/data/etcd", "only /var/lib/etcd has. What the cluster has written since"}} {
 		if x := r.Choices[i]; x.Keeps.Path != want[0] || !strings.Contains(x.Loses, want[1]) {
 			t.Errorf("option %d keeps %s: %s", i+1, x.Keeps.Path, x.Loses)
 		}
@@ -96,4 +97,28 @@ func TestConfirmationStopsThePlanOfAMemberThatWorksAgain(t *testing.T) {
 func TestExpiredCertificatesDoNotBringBackTwoClusters(t *testing.T) {
 	r := analyzed(t, time.Date(2029, 1, 1, 0, 0, 0, 0, time.UTC), testdata+"demo")
 	expectAdvice(t, r, "replace-member", `cp2: Back up the credentials and issue a new kubelet.conf.*cp2: Restart .*cp1: Stop etcd.*cp1: Back up and renew`, `(?s)cp1: Back up and renew.*cp1: Stop etcd`)
+}
+
+// Without the flag, the survivor would never have quorum again.
+func TestForceFlagWithoutEffectIsNotJustRemoved(t *testing.T) {
+	root := unpacked(t, testdata+"corpus/quorum-lost/cp1.tar.zst")
+	replaceIn(t, root+"/etc/kubernetes/manifests/etcd.yaml", "    - --name=", "    - --force-new-cluster\n    - --name=")
+	expectAdvice(t, analyzed(t, time.Time{}, root), "force-new-cluster", `permanently gone on cp2, cp3.*cluster of one member.*Remove --force-new-cluster again`, "")
+}
+
+func TestSnapshotOfTheEmptyClusterIsNotRestored(t *testing.T) {
+	root := unpacked(t, testdata+"corpus/data-dir-emptied/cp1.tar.zst")
+	dated := func(name, written string) string {
+		return `{"path": "/backup/` + name + `", "modTime": "2027-06-01T00:00:00Z", "lastWrite": "` + written + `T00:00:00Z", "sealed": true, "verified": true}`
+	}
+	writeIn(t, root, "host/backups.json", "["+dated("cron.db", "2027-05-01")+","+dated("older.db", "2026-11-01")+","+dated("good.db", "2026-12-01")+"]")
+	expectAdvice(t, analyzed(t, time.Time{}, root), "restore-snapshot", `snapshot restore /backup/good\.db`, "")
+}
+
+func TestForcedMemberWithoutDataIsNotKept(t *testing.T) {
+	const dir = testdata + "corpus/untouched-three/"
+	root := unpacked(t, dir+"cp1.tar.zst")
+	replaceIn(t, root+"/etc/kubernetes/manifests/etcd.yaml", "mountPath: /var/lib/etcd", "mountPath: /data")
+	replaceIn(t, root+"/etc/kubernetes/manifests/etcd.yaml", "    - --name=", "    - --force-new-cluster\n    - --name=")
+	expectAdvice(t, analyzed(t, time.Time{}, root, dir+"cp2.tar.zst", dir+"cp3.tar.zst"), "replace-member", `cp1: Stop etcd.*force-new-cluster`, `cp[23]: Stop etcd`)
 }

@@ -88,6 +88,8 @@ func (c *cluster) dataInQuestion(root *report.Finding) bool {
 		return ofEtcd && n.pod(component.Etcd) != nil && !sameData(data.Manifest, n.pod(component.Etcd))
 	case reason.ManifestInvalid:
 		return isParked(root) && !data.Settled()
+	case reason.StartFailed: // a restore also needs new API servers
+		return root.Defect == any(defect.MirrorPodHangs) && (!data.Settled() || data.Used.Pending())
 	case reason.StaleContainer:
 		return ofEtcd && data.Running != nil && data.Running != data.Used
 	case reason.DataDirMismatch:
@@ -294,6 +296,9 @@ func (c *cluster) losses(at *node, set dataset, all []dataset) (text msg.Text) {
 		default:
 			text = msg.Sentences(text, msg.Sprintf("This loses the changes that only %s has.", where))
 		}
+	}
+	if now := c.report.AsOf; text != "" && now != nil && kept != cmp.Or(at.data.Running, at.data.Used) && at.is(component.Etcd, health.Up) {
+		text = msg.Sentences(text, msg.Sprintf("What the cluster has written since %s is lost as well.", bundle.FormatTime(*now)))
 	}
 	switch {
 	case c.first(inContainer) != nil:

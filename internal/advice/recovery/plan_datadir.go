@@ -62,7 +62,10 @@ func restartAfterRestore(c *cluster, root *report.Finding) *plan {
 	var nodes []*node
 	for _, n := range c.filter(func(n *node) bool { return n.pods.ControlPlane() }) {
 		fresh := func(name report.ComponentName) bool {
-			return !slices.ContainsFunc(p.fixes, func(f *report.Finding) bool { return c.where(f) == n && f.Component == name })
+			return !slices.ContainsFunc(p.fixes, func(f *report.Finding) bool {
+				ofAllClients := f.Reason == reason.RevisionWentBack && f.Component == component.EtcdCluster && f.Severity.AtLeast(report.High)
+				return c.where(f) == n && f.Component == name || ofAllClients && name != component.Etcd
+			})
 		}
 		if stale := slices.DeleteFunc(n.components(), fresh); len(stale) > 0 { // that restarts the kubelet too
 			nodes, p.actions = append(nodes, n), append(p.actions, restart{n, stale, kubeconfigs})

@@ -24,13 +24,15 @@ func (n *node) dropForce() report.Change {
 	return report.Change{Op: report.RemoveFlag, Path: n.etcdFile(), Flag: forceFlag}
 }
 
-// keeperOf returns the node that a finding shows to have left its cluster by --force-new-cluster, or nil.
+// keeperOf returns the node that a finding shows to have left its cluster by --force-new-cluster, with the data; or nil.
 func (c *cluster) keeperOf(f *report.Finding) *node {
 	if d, ok := f.Defect.(defect.Dropped); ok {
 		return c.node(d.Keeper)
 	}
-	if f.Reason == reason.ForceNewCluster {
-		return c.where(f)
+	n := c.where(f)
+	hasNoData := slices.ContainsFunc(c.grave(reason.DataDirEmpty, reason.DataOutsideHostPath), func(o *report.Finding) bool { return c.where(o) == n })
+	if f.Reason == reason.ForceNewCluster && !hasNoData {
+		return n
 	}
 	return nil
 }
@@ -39,8 +41,11 @@ func (c *cluster) keeperOf(f *report.Finding) *node {
 // Its member must not restart before that: while it is away, nobody tells them that they were removed, and they elect a leader.
 func finishNewCluster(c *cluster, root *report.Finding) *plan {
 	keeper := c.keeperOf(root)
-	if keeper == nil || !c.Kubeadm || keeper.store == nil || len(keeper.store.Members) != 1 {
+	if keeper == nil || !c.Kubeadm || keeper.store == nil {
 		return nil
+	}
+	if len(keeper.store.Members) != 1 { // the flag has had no effect yet, and without it there may be no quorum
+		return forceNewCluster(c, root)
 	}
 	return c.orNothing(func() *plan {
 		for _, n := range c.nodes {

@@ -98,3 +98,19 @@ func (s kubeadmScript) placeManifests(a placeManifests) bool {
 	return s.add(a.node, msg.Sprintf("Move %s back into the kubelet's directory. Check first that nobody is still working on this node.", msg.List(files, 0)),
 		exists(to), append(moves, restartKubelet)...)
 }
+
+// releaseKubelet restarts a kubelet that waits for the API before it starts etcd. A new one knows of no mirror pod.
+func releaseKubelet(c *cluster, root *report.Finding) *plan {
+	n := c.where(root)
+	if n == nil || root.Defect != any(defect.MirrorPodHangs) || !n.data.Settled() {
+		return nil
+	}
+	p := &plan{title: msg.Sprintf("Restart the kubelet on %s, so that it starts etcd now", n.name), actions: []action{wake{node: n}}}
+	for _, f := range c.findings(reason.StartFailed) { // one etcd alone may have no quorum
+		if o := c.where(f); o != nil && o != n && f.Defect == root.Defect && o.data.Settled() {
+			p.actions, p.fixes = append(p.actions, wake{node: o}), append(p.fixes, f)
+		}
+	}
+	p.actions = append(p.actions, await{n, component.Etcd})
+	return p
+}

@@ -27,7 +27,7 @@ func forceNewCluster(c *cluster, root *report.Finding) *plan {
 		return nil
 	}
 	seed := slices.MaxFunc(survivors, func(a, b *node) int { return cmp.Compare(a.store.Current(), b.store.Current()) })
-	p := &plan{title: msg.Sprintf("If the lost members cannot come back, rebuild etcd from the data on %s", seed.name), fixes: findings,
+	p := &plan{name: forceFlag, title: msg.Sprintf("If the lost members cannot come back, rebuild etcd from the data on %s", seed.name), fixes: findings,
 		loses: msg.Sprintf("Writes that had not reached %s before the loss of quorum are lost.", seed.name)}
 	return c.rebuild(p, seed, nil, forceNew{seed})
 }

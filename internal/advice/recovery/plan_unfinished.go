@@ -55,10 +55,25 @@ func (c *cluster) goOn() *plan {
 			p = c.thenResume(c.undo(held))
 		}
 	}
+	if p != nil && p.name == finishPlan {
+		c.storeDataDir(p)
+	}
 	if p != nil {
 		p.fixes = append(p.fixes, c.findings(slices.Concat(replaceable, []report.Reason{reason.StaleAfterRestore, reason.ForceNewCluster})...)...)
 	}
 	return p
+}
+
+// storeDataDir ends a plan by telling kubeadm-config of a directory that all members have moved to.
+func (c *cluster) storeDataDir(p *plan) {
+	found := c.findings(reason.DataDirMismatch)
+	if len(found) == 0 || c.where(found[0]) == nil {
+		return
+	}
+	n := c.where(found[0])
+	if !slices.ContainsFunc(c.controlPlanes(), func(o *node) bool { return o.dataDir() != n.dataDir() || len(o.data.Stranded) > 0 }) {
+		p.actions, p.fixes = append(p.actions, storeConfig{n, configEdit{dataDir: n.dataDir()}}), append(p.fixes, found...)
+	}
 }
 
 // disarmFirst begins a plan, which may be nil, by clearing a NOSPACE alarm of the running members.

@@ -98,6 +98,7 @@ var planners = []planner{
 	{"write-manifest", []report.Reason{reason.ManifestInvalid}, writeManifests},
 	{"kubelet-config", []report.Reason{reason.KubeletDown, reason.FileUnreadable}, kubeletConfiguration},
 	{"start-service", []report.Reason{reason.KubeletDown, reason.RuntimeDown, reason.Stopped}, startStopped},
+	{"restart", []report.Reason{reason.StartFailed}, releaseKubelet},
 	{"restart", []report.Reason{reason.StaleCredential}, restartStale},
 	{"restart", []report.Reason{reason.StaleAfterRestore, reason.RevisionWentBack}, afterRestore},
 	{"renew-certificates", expiry, renewCertificates},
@@ -182,6 +183,9 @@ func (c *cluster) advise(root *report.Finding) *plan {
 			c.waitFor(obstacle, root)
 		}
 		if len(steps) > 0 {
+			if c.root() != root && c.repairOf(root) != nil && slices.Contains(option.fixes, root) {
+				option.title = msg.Sprintf("%s. The plan repairs %s on its way", option.title, root.Rule)
+			}
 			c.stateAssumption(root, &steps[0])
 			options = append(options, report.Recovery{Plan: cmp.Or(option.name, p.name), Finding: root.ID, Title: c.engine.Render(option.title), Loses: c.engine.Render(option.loses), Steps: steps, Keeps: option.keeps})
 		} else if option == p || p.undecided { // half a choice would read as advice

@@ -35,6 +35,7 @@ func RollBack(e *analyze.Engine, platform shell.Platform, r *report.Report, file
 		return nil, fmt.Errorf("%s and %s both have a file %s. Rename the one to restore, and collect again", found[0].node.name, found[1].node.name, file)
 	}
 	b := found[0]
+	c.cause.Node = b.node.name
 	b.ModTime = time.Time{} // it was copied there for this plan
 	p := c.assumingMembers(&plan{title: msg.Sprintf("Restore etcd from %s", file), loses: msg.Text("Every change in the whole cluster that is not in this snapshot is lost.")}, b)
 	if p.missing != nil {
