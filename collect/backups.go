@@ -4,7 +4,6 @@ package collect
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"io"
 	"path"
@@ -145,7 +144,10 @@ func dateBackup(ctx context.Context, db *boltpage.File, b *hostfacts.Backup) boo
 		return func(e *boltpage.Elem) {
 			revision, _, deleted, _ := etcdrecord.ParseKey(e.Key)
 			record, _ := etcdrecord.Parse(e.Val, revision, deleted)
-			b.Revision, b.LastWrite = max(b.Revision, revision), cmp.Or(kubevalue.RenewTime(record.Value), b.LastWrite)
+			b.Revision = max(b.Revision, revision)
+			if t := kubevalue.RenewTime(record.Value); t.After(b.LastWrite) && !t.After(b.ModTime) { // a later one is from a wrong clock
+				b.LastWrite = t
+			}
 		}
 	})
 	return err == nil

@@ -65,11 +65,16 @@ func emptyDataDir(p *analyze.Pass) error {
 		return emptySQLite(p, db)
 	}
 	etcd := config.Of(p, p.Node(), staticpod.Etcd)
-	if etcd == nil {
-		return config.Absent(p, staticpod.Etcd)
-	}
 	if movedByPlan(p) {
 		return p.NotApplicable("a recovery plan has set the data aside")
+	}
+	if etcd == nil {
+		f := emptyByItsData(p)
+		if f == nil {
+			return config.Absent(p, staticpod.Etcd)
+		}
+		p.Report(withLostData(p, *f))
+		return nil
 	}
 	if clusterGoesOn(p) {
 		return p.NotApplicable("another server has a different cluster with the same CA, which is reported separately")
@@ -85,7 +90,7 @@ func emptyDataDir(p *analyze.Pass) error {
 	if d != nil {
 		what, at, err = lacks(p.Node(), d)
 		if what == "" {
-			if f := cmp.Or(startedWithout(p, etcd, ds, d), serverStartedEmpty(p, ds, d), emptyBesidePeers(p)); f != nil {
+			if f := cmp.Or(startedWithout(p, etcd, ds, d), serverStartedEmpty(p, ds, d), emptyByItsData(p)); f != nil {
 				p.Report(withLostData(p, *f))
 				return nil
 			}

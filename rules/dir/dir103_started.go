@@ -217,16 +217,3 @@ func copied(p *analyze.Pass, s *founding, o *etcddir.Dir) bool {
 	d := etcddata.Of(p).At(o.Path)
 	return d != nil && d.LastWrite().After(s.start.Time)
 }
-
-// emptyBesidePeers finds an empty start in the data, because a few restarts delete the log that tells of it.
-func emptyBesidePeers(p *analyze.Pass) *analyze.Finding {
-	own := etcddata.Of(p)
-	for _, n := range p.Nodes() {
-		if peer := etcddata.On(p, n); own.EmptyBeside(peer) {
-			return &analyze.Finding{Subject: "etcd data directory", Severity: report.Critical, Defect: defect.DataDirEmpty{Dir: own.Used.Path, Started: true},
-				Text:     msg.Sprintf("etcd has a new, empty cluster in %s. The member on %s has the data of the cluster that it belongs to.", own.Used.Path, n.Name),
-				Evidence: []analyze.Evidence{analyze.See(own.Used.Database.Ref(), "kube-system "+own.Used.Cluster), analyze.Expect(peer.Used.Database.Ref(), "kube-system "+peer.Used.Cluster)}}
-		}
-	}
-	return nil
-}

@@ -122,3 +122,11 @@ func TestForcedMemberWithoutDataIsNotKept(t *testing.T) {
 	replaceIn(t, root+"/etc/kubernetes/manifests/etcd.yaml", "    - --name=", "    - --force-new-cluster\n    - --name=")
 	expectAdvice(t, analyzed(t, time.Time{}, root, dir+"cp2.tar.zst", dir+"cp3.tar.zst"), "replace-member", `cp1: Stop etcd.*force-new-cluster`, `cp[23]: Stop etcd`)
 }
+
+func TestEmptyStartIsFoundAfterEtcdWasStopped(t *testing.T) {
+	root := unpacked(t, testdata+"corpus/data-dir-emptied/cp1.tar.zst")
+	if err := errors.Join(os.RemoveAll(root+"/var/log/pods"), os.Rename(root+"/etc/kubernetes/manifests/etcd.yaml", root+"/etc/kubernetes/etcd.yaml")); err != nil {
+		t.Fatal(err)
+	}
+	expectAdvice(t, analyzed(t, time.Time{}, root), "restore-snapshot", `snapshot restore /var/backups/`, "back into the kubelet")
+}

@@ -33,39 +33,31 @@ var misplaced = []report.Reason{reason.RestoreUnfinished, reason.DataDirEmpty, r
 
 // chooseData has a plan for each dataset with which the cluster might go on.
 func chooseData(c *cluster, root *report.Finding) *plan {
-	if root.Confidence == report.Possible {
+	if root.Confidence == report.Possible || len(c.uncollected()) > 0 || !c.dataInQuestion(root) {
 		return nil
 	}
-	return c.orNothing(func() *plan {
-		for _, n := range c.nodes {
-			c.withParked(n)
-		}
-		if len(c.uncollected()) > 0 || !c.dataInQuestion(root) {
+	sets := c.datasets()
+	intended := slices.IndexFunc(sets, c.isIntended)
+	if broken, _ := c.broken(); len(broken) > 0 && c.healthyMember(broken) != nil && (intended < 0 || len(sets[intended]) == 1) {
+		return nil // a majority works, from which the others are replaced
+	}
+	var options []*plan
+	for i, set := range sets {
+		p := c.goOnWith(set, sets)
+		if p == nil {
 			return nil
 		}
-		sets := c.datasets()
-		intended := slices.IndexFunc(sets, c.isIntended)
-		if broken, _ := c.broken(); len(broken) > 0 && c.healthyMember(broken) != nil && (intended < 0 || len(sets[intended]) == 1) {
-			return nil // a majority works, from which the others are replaced
+		if i == intended {
+			options = slices.Insert(options, 0, p)
+		} else {
+			options = append(options, p)
 		}
-		var options []*plan
-		for i, set := range sets {
-			p := c.goOnWith(set, sets)
-			if p == nil {
-				return nil
-			}
-			if i == intended {
-				options = slices.Insert(options, 0, p)
-			} else {
-				options = append(options, p)
-			}
-		}
-		if len(options) == 0 || len(options) == 1 && len(ofType[useData](options[0].actions)) == 0 {
-			return nil
-		}
-		options[0].alternatives, options[0].undecided = options[1:], intended < 0 && len(options) > 1
-		return options[0]
-	})
+	}
+	if len(options) == 0 || len(options) == 1 && len(ofType[useData](options[0].actions)) == 0 {
+		return nil
+	}
+	options[0].alternatives, options[0].undecided = options[1:], intended < 0 && len(options) > 1
+	return options[0]
 }
 
 // dataInQuestion reports whether a root cause raises the question which directory etcd is to use.

@@ -44,6 +44,18 @@ func (c *cluster) orNothing(make func() *plan) *plan {
 	return p
 }
 
+// seeingParked has a planner see the manifests that were moved away on any node.
+func seeingParked(planner func(*cluster, *report.Finding) *plan) func(*cluster, *report.Finding) *plan {
+	return func(c *cluster, root *report.Finding) *plan {
+		return c.orNothing(func() *plan {
+			for _, n := range c.nodes {
+				c.withParked(n)
+			}
+			return planner(c, root)
+		})
+	}
+}
+
 // returnManifests moves the parked manifests of all nodes back, if they fit the cluster as it is now.
 func returnManifests(c *cluster, root *report.Finding) *plan {
 	if !isParked(root) || !c.Kubeadm || len(c.grave(lostData...)) > 0 {

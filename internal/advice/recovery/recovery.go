@@ -90,7 +90,7 @@ var planners = []planner{
 	{"share-encryption", []report.Reason{reason.EncryptionKeyMissing}, shareEncryption},
 	{"uncordon", nil, forObject(uncordon)},
 	{"finish-removal", nil, finishRemoval},
-	{useDataPlan, nil, chooseData},
+	{useDataPlan, nil, seeingParked(chooseData)},
 	{"return-manifests", nil, returnManifests},
 	{"remove-api-service", nil, forObject(removeAPIService)},
 	{"approve-csrs", nil, forObject(approveRequests)},
@@ -117,7 +117,7 @@ var planners = []planner{
 	{"force-new-cluster", slices.Concat(lostData, deadMember, []report.Reason{reason.MembersDown}), forceNewCluster},
 	{"restore-database", append(lostData, reason.DataOutsideHostPath), restoreDatabase},
 	{"rescue", lostData, rescueData},
-	{"restore-snapshot", lostData, restoreSnapshot},
+	{"restore-snapshot", lostData, seeingParked(restoreSnapshot)},
 }
 
 // Plan gives a report whose verdict names a root cause its recovery plan, if there is one, and

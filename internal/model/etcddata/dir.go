@@ -88,6 +88,23 @@ func (c Content) EmptyBeside(other Content) bool {
 	return c.Cluster != other.Cluster && !c.setUp() && other.setUp()
 }
 
+// EmptySince is the time of the first write to a cluster that kubeadm has not written its configuration to.
+// It is zero for any other, and if it is not known.
+func (c Content) EmptySince() time.Time {
+	if c.Store == nil || !c.Store.Clean() || c.setUp() {
+		return time.Time{}
+	}
+	if ns, err := c.objects.Namespace("kube-system"); err == nil {
+		return ns.Value.CreationTimestamp.Time
+	}
+	// An API server that runs on creates no namespace, but renews its Lease.
+	if leases := c.Store.Tracked(); len(leases) > 0 && c.Store.Compacted() <= 0 {
+		first, _ := c.objects.Clock().At(leases[0].Rev.Main)
+		return first
+	}
+	return time.Time{}
+}
+
 func (c Content) setUp() bool {
 	_, ok := c.Store.Latest(c.Store.Prefix + "/configmaps/kube-system/kubeadm-config")
 	return ok

@@ -37,4 +37,4 @@
 "Restart the kubelet on %s, so that it starts etcd now": "etcd를 바로 시작하도록 %s의 kubelet 재시작"
 "Wait a few minutes until those requests have timed out, or restart the kubelet.": "그 요청이 시간 초과될 때까지 몇 분 기다리거나 kubelet을 재시작하십시오."
 "The kubelet has not started etcd yet, because it waits for an API server that hangs without etcd. It first tries to delete the mirror pod of the old manifest.": "etcd가 없어 멈춘 API 서버를 기다리느라 kubelet이 아직 etcd를 시작하지 않았습니다. kubelet은 먼저 이전 매니페스트의 미러 파드를 삭제하려고 합니다."
-"etcd has a new, empty cluster in %s. The member on %s has the data of the cluster that it belongs to.": "etcd의 %s에는 비어 있는 새 클러스터가 있습니다. 원래 속한 클러스터의 데이터는 %s의 멤버에 있습니다."
+"etcd has a new, empty cluster in %s.": "etcd의 %s에는 비어 있는 새 클러스터가 있습니다."
