@@ -191,7 +191,7 @@ func (c *cluster) adapt(p *plan, a action) (_ action, ok bool) {
 		if p.stops(x.node) || len(place.components) == 0 || slices.ContainsFunc(ofType[placeManifests](p.actions), func(o placeManifests) bool { return o.node == x.node }) {
 			return nil, true
 		}
-		return place, fits
+		return place, fits && !place.dropsMembers()
 	case editFile:
 		if x.component == component.Etcd && p.stops(x.node) {
 			if p.etcdFlags == nil {

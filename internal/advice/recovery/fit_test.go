@@ -130,3 +130,20 @@ func TestEmptyStartIsFoundAfterEtcdWasStopped(t *testing.T) {
 	}
 	expectAdvice(t, analyzed(t, time.Time{}, root), "restore-snapshot", `snapshot restore /var/backups/`, "back into the kubelet")
 }
+
+func TestManifestWithTheForceFlagIsNotJustMovedBack(t *testing.T) {
+	const manifest, parked = "etc/kubernetes/manifests/etcd.yaml", "etc/kubernetes/etcd.yaml"
+	root := unpacked(t, testdata+"corpus/quorum-lost/cp1.tar.zst") + "/"
+	replaceIn(t, root+manifest, "    - --name=", "    - --force-new-cluster\n    - --name=")
+	for _, quote := range []string{`"`, `"/`} { // its entry and its origin
+		replaceIn(t, root+"coldplane/MANIFEST.json", quote+manifest, quote+parked)
+	}
+	err := os.Rename(root+manifest, root+parked)
+	for _, seenRunning := range []string{"crictl", "host", "var/log", "probe"} {
+		err = errors.Join(err, os.RemoveAll(root+seenRunning))
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	expectAdvice(t, analyzed(t, time.Time{}, root), "return-manifests", `Remove --force-new-cluster.*drops the other members.*back into the kubelet`, "")
+}

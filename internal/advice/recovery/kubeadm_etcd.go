@@ -214,6 +214,9 @@ func (s kubeadmScript) etcdVersion(n *node) string {
 	if versions := known(quorum.Servers.Get(s.engine.Ctx(n.files))); len(versions) > 0 {
 		return versions[0].Text
 	}
+	if pod := n.pod(component.Etcd); pod != nil { // it was moved away
+		return pod.ImageTag()
+	}
 	return ""
 }
 

@@ -33,7 +33,11 @@ func (s kubeadmScript) ahead(a action) bool {
 			commands = append(commands, "systemctl daemon-reload")
 		}
 		n.noteEdits(a.component, a.changes)
-		return s.add(n, msg.Sprintf("%s. Otherwise %s does not start again.", titleOf(a.changes[0]), component.Called(a.component)), exists(file), commands...) && s.show(n, file, e)
+		text := msg.Sprintf("%s. Otherwise %s does not start again.", titleOf(a.changes[0]), component.Called(a.component))
+		if a.changes[0] == n.dropForce() {
+			text = msg.Sprintf("%s. Otherwise etcd drops the other members when it starts.", titleOf(a.changes[0]))
+		}
+		return s.add(n, text, exists(file), commands...) && s.show(n, file, e)
 	case writeKubeletConfig:
 		return s.add(a.node, msg.Text("Write kubeadm's default configuration for the kubelet, which does not start without one."), exists(kubeletConfigFile), s.defaultKubeletConfig(a.node)...)
 	case reissueKubelet:

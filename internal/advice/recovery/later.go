@@ -26,7 +26,8 @@ func layer(f *report.Finding) int {
 func (c *cluster) planOthers(first *plan, others []*report.Finding) {
 	r, headline := c.report, c.root()
 	postponed := first != nil && r.Recovery == nil && (first.missing != nil || slices.ContainsFunc(first.actions, changesEtcd) || first.withheld)
-	if len(r.Verdict.DoNot) > 0 || postponed || len(r.Choices) > 0 || first != nil && first.stalledBy != "" { // a plan may do what the report warns of
+	movesManifests := first != nil && slices.ContainsFunc(first.actions, isType[placeManifests])                                // other plans would look for them in vain
+	if len(r.Verdict.DoNot) > 0 || postponed || movesManifests || len(r.Choices) > 0 || first != nil && first.stalledBy != "" { // a plan may do what the report warns of
 		return
 	}
 	var touched []string

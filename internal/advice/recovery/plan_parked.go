@@ -69,6 +69,10 @@ func returnManifests(c *cluster, root *report.Finding) *plan {
 			if !ok {
 				return nil
 			}
+			if place.dropsMembers() {
+				p.title = msg.Text("Remove --force-new-cluster, and move the manifests back into the kubelet's directory")
+				p.actions = append(p.actions, ahead{editFile{n, component.Etcd, []report.Change{n.dropForce()}}})
+			}
 			if len(place.components) > 0 {
 				p.actions, waits = append(p.actions, place), append(waits, await{n, place.components[0]})
 			}
@@ -79,6 +83,13 @@ func returnManifests(c *cluster, root *report.Finding) *plan {
 		}
 		return p
 	})
+}
+
+// dropsMembers reports that etcd's manifest has --force-new-cluster, which is not known to have had its effect.
+// Nobody has confirmed that the other members are gone.
+func (a placeManifests) dropsMembers() bool {
+	n := a.node
+	return slices.Contains(a.components, component.Etcd) && n.forcesNewCluster() && (n.data.Used == nil || len(n.data.Used.Members()) != 1)
 }
 
 func isParked(f *report.Finding) bool {

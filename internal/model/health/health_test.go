@@ -200,15 +200,24 @@ func TestBootPhase(t *testing.T) {
 		return newScene().file("host/node.json", `{"bootTime":%q}`, now.Add(-ago).Format(time.RFC3339)).
 			runs(component.Etcd, run{began: time.Hour, ended: 10 * time.Minute, exit: "255 Unknown"})
 	}
+	leaderless := func(since time.Duration) *scene {
+		var log string
+		for ago := since; ago > 0; ago -= 5 * time.Second {
+			log += fmt.Sprintf(`{"level":"info","ts":%q,"caller":"raft/raft.go:1","msg":"a1 is starting a new election at term 5"}`+"\n", now.Add(-ago).Format(time.RFC3339))
+		}
+		return booted(time.Minute).file("etcd.log", "%s", log)
+	}
 	for name, c := range map[string]struct {
 		scene *scene
 		want  bool
 	}{
-		"nothing runs yet":      {booted(time.Minute), true},
-		"for too long":          {booted(4 * time.Minute), false},
-		"the API has served":    {booted(time.Minute).runs(component.APIServer, run{30 * time.Second, 20 * time.Second, "0 Completed", []string{serving}}), false},
-		"a component crashed":   {booted(time.Minute).runs(component.APIServer, run{30 * time.Second, 29 * time.Second, "1 Error", []string{"Error: unknown flag: --a"}}), false},
-		"the kubelet has fault": {booted(time.Minute).unit("kubelet", "activating", "exit-code"), false},
+		"its peers boot too":     {leaderless(30 * time.Second), true},
+		"quorum was lost before": {leaderless(2 * time.Minute), false},
+		"nothing runs yet":       {booted(time.Minute), true},
+		"for too long":           {booted(4 * time.Minute), false},
+		"the API has served":     {booted(time.Minute).runs(component.APIServer, run{30 * time.Second, 20 * time.Second, "0 Completed", []string{serving}}), false},
+		"a component crashed":    {booted(time.Minute).runs(component.APIServer, run{30 * time.Second, 29 * time.Second, "1 Error", []string{"Error: unknown flag: --a"}}), false},
+		"the kubelet has fault":  {booted(time.Minute).unit("kubelet", "activating", "exit-code"), false},
 	} {
 		if got := c.scene.health(t).Booting(); got != c.want {
 			t.Errorf("%s: booting is %t", name, got)

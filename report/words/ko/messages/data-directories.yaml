@@ -38,3 +38,5 @@
 "Wait a few minutes until those requests have timed out, or restart the kubelet.": "그 요청이 시간 초과될 때까지 몇 분 기다리거나 kubelet을 재시작하십시오."
 "The kubelet has not started etcd yet, because it waits for an API server that hangs without etcd. It first tries to delete the mirror pod of the old manifest.": "etcd가 없어 멈춘 API 서버를 기다리느라 kubelet이 아직 etcd를 시작하지 않았습니다. kubelet은 먼저 이전 매니페스트의 미러 파드를 삭제하려고 합니다."
 "etcd has a new, empty cluster in %s.": "etcd의 %s에는 비어 있는 새 클러스터가 있습니다."
+"Remove --force-new-cluster, and move the manifests back into the kubelet's directory": "--force-new-cluster를 제거하고 매니페스트를 kubelet의 디렉터리로 되돌리기"
+"%s. Otherwise etcd drops the other members when it starts.": "%s. 그러지 않으면 etcd가 시작할 때 다른 멤버를 제거합니다."
