@@ -62,30 +62,36 @@ type healthChecks struct {
 
 func (h *healthChecks) start(name string, check func() error) {
 	h.Go(func() {
-		err := check()
-		h.mu.Lock()
-		defer h.mu.Unlock()
-		h.results[name] = err
+		if err := check(); !errors.Is(err, errUndecided) {
+			h.mu.Lock()
+			defer h.mu.Unlock()
+			h.results[name] = err
+		}
 	})
 }
 
-// page checks a health page. A server that refuses to show it is at least running.
-func (h *healthChecks) page(ctx context.Context, name, address string, cfg *tls.Config) {
+// page checks a health page, with the first of the credentials that the server accepts.
+func (h *healthChecks) page(ctx context.Context, name, address string, credentials ...*tls.Config) {
 	h.start(name, func() error {
-		_, err := readPage(ctx, httpClient(cfg), address)
-		return unlessStatus(err, http.StatusUnauthorized, http.StatusForbidden)
+		for _, cfg := range credentials {
+			if _, err := readPage(ctx, httpClient(cfg), address); !hasStatus(err, http.StatusUnauthorized, http.StatusForbidden) {
+				return err
+			}
+		}
+		return errUndecided
 	})
 }
+
+// errUndecided is the result of a check that neither passed nor failed.
+var errUndecided = errors.New("the answer does not tell")
 
 type statusError int
 
 func (e statusError) Error() string { return fmt.Sprint("HTTP ", int(e)) }
 
-func unlessStatus(err error, harmless ...statusError) error {
-	if status, ok := errors.AsType[statusError](err); ok && slices.Contains(harmless, status) {
-		return nil
-	}
-	return err
+func hasStatus(err error, statuses ...statusError) bool {
+	status, ok := errors.AsType[statusError](err)
+	return ok && slices.Contains(statuses, status)
 }
 
 func readPage(ctx context.Context, client *http.Client, address string) ([]byte, error) {
@@ -173,8 +179,13 @@ func (r *run) checkControlPlane(ctx context.Context, h *healthChecks) {
 		credential, port = l.Admin, cmp.Or(own, port)
 	}
 	if server := listener("kube-apiserver", credential, port); server != "" {
-		h.page(ctx, "kube-apiserver", server+"/readyz", unverified)
-		r.checkThroughAPI(ctx, h, server)
+		credentials := []*tls.Config{unverified}
+		if admin := r.kubeconfigTLS(r.paths.layout.Admin, kubeDir+"/super-admin.conf"); admin != nil {
+			admin.ServerName = "kubernetes" // the certificate does not name the loopback address
+			credentials = append(credentials, admin)
+			r.checkThroughAPI(ctx, h, server, admin, containers)
+		}
+		h.page(ctx, "kube-apiserver", server+"/readyz", credentials...)
 	}
 }
 

@@ -5,38 +5,62 @@ package collect
 import (
 	"cmp"
 	"context"
+	"crypto/tls"
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"slices"
+	"strings"
 	"time"
 
 	"coldplane/bundle"
 )
 
 // checkThroughAPI finds the components that pass their own health checks and do not do their work.
-func (r *run) checkThroughAPI(ctx context.Context, h *healthChecks, server string) {
-	auth := r.kubeconfigTLS(r.paths.layout.Admin, kubeDir+"/super-admin.conf")
-	if auth == nil {
-		return
-	}
-	auth.ServerName = "kubernetes" // the certificate does not name the loopback address
-	check := func(name, path string, judge func([]byte) error) {
+func (r *run) checkThroughAPI(ctx context.Context, h *healthChecks, server string, admin *tls.Config, containers []staticContainer) {
+	// An absent object is a failure only if the node's files show that it must exist.
+	check := func(name, path string, required bool, judge func([]byte) error) {
 		h.start(name, func() error {
-			body, err := readPage(ctx, httpClient(auth), server+path)
-			if err != nil {
-				return unlessStatus(err, http.StatusNotFound)
+			body, err := readPage(ctx, httpClient(admin), server+path)
+			switch {
+			case err == nil:
+				return judge(body)
+			case hasStatus(err, http.StatusNotFound) && !required:
+				return errUndecided
 			}
-			return judge(body)
+			return err
 		})
 	}
 	const leases = "/apis/coordination.k8s.io/v1/namespaces/"
-	check("kube-controller-manager lease", leases+"kube-system/leases/kube-controller-manager", r.leaseIsHeld)
-	check("kube-scheduler lease", leases+"kube-system/leases/kube-scheduler", r.leaseIsHeld)
-	check("aggregated APIs", "/apis/apiregistration.k8s.io/v1/apiservices?resourceVersion=0&labelSelector=!kube-aggregator.kubernetes.io/automanaged", allAvailable)
-	if node := cmp.Or(r.o.Node, nodeName(r.root)); r.hasKubelet() {
-		check("node lease", leases+"kube-node-lease/leases/"+node, r.leaseIsHeld)
-		check("kubelet API", "/api/v1/nodes/"+node+"/proxy/healthz", func([]byte) error { return nil })
+	for _, leader := range []string{"kube-controller-manager", "kube-scheduler"} {
+		if uses, certain := usesDefaultLease(leader, containers); uses {
+			check(leader+" lease", leases+"kube-system/leases/"+leader, certain, r.leaseIsHeld)
+		}
 	}
+	check("aggregated APIs", "/apis/apiregistration.k8s.io/v1/apiservices?resourceVersion=0&labelSelector=!kube-aggregator.kubernetes.io/automanaged", false, allAvailable)
+	if r.hasKubelet() {
+		own := strings.ToLower(nodeName(r.root))
+		node := cmp.Or(strings.ToLower(r.o.Node), own)
+		registers := node == own && r.root.has(kubeDir+"/kubelet.conf")
+		check("node lease", leases+"kube-node-lease/leases/"+node, registers, r.leaseIsHeld)
+		check("kubelet API", "/api/v1/nodes/"+node+"/proxy/healthz", registers, func([]byte) error { return nil })
+	}
+}
+
+// usesDefaultLease reports whether a component elects its leader with the Lease of its name, and whether its manifest proves that.
+func usesDefaultLease(component string, containers []staticContainer) (uses, certain bool) {
+	i := slices.IndexFunc(containers, func(c staticContainer) bool { return c.Name == component })
+	if i < 0 {
+		return true, false
+	}
+	differs := func(flag, usual string) bool {
+		return slices.ContainsFunc(containers[i].values([]string{flag}), func(value string) bool { return value != usual })
+	}
+	if slices.Contains(containers[i].values([]string{"leader-elect"}), "false") ||
+		differs("leader-elect-resource-name", component) || differs("leader-elect-resource-namespace", "kube-system") {
+		return false, true
+	}
+	return true, len(containers[i].values([]string{"config"})) == 0
 }
 
 func (r *run) leaseIsHeld(body []byte) error {

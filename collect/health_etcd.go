@@ -4,6 +4,7 @@ package collect
 
 import (
 	"context"
+	"errors"
 	"os"
 	"strconv"
 	"strings"
@@ -11,7 +12,7 @@ import (
 )
 
 // EtcdIsSlow watches the etcd that a collection would take a snapshot of, for about a period.
-// One that refuses connections is not slow.
+// One that cannot be reached is not slow. One that answers, but not with its metrics, counts as slow.
 func EtcdIsSlow(ctx context.Context, o Options, period time.Duration) (bool, error) {
 	r, err := wired(o)
 	if err != nil {
@@ -22,7 +23,7 @@ func EtcdIsSlow(ctx context.Context, o Options, period time.Duration) (bool, err
 	for _, endpoint := range append(r.ownEtcd(), r.paths.endpoints...) {
 		server, client := r.etcdHTTP(endpoint), httpClient(cfg)
 		before, err := readPage(ctx, client, server+"/metrics")
-		if os.IsTimeout(err) {
+		if _, answered := errors.AsType[statusError](err); answered || os.IsTimeout(err) {
 			return true, nil
 		} else if err != nil {
 			continue
@@ -34,7 +35,7 @@ func EtcdIsSlow(ctx context.Context, o Options, period time.Duration) (bool, err
 		}
 		_, unhealthy := readPage(ctx, client, server+"/health")
 		after, err := readPage(ctx, client, server+"/metrics")
-		return os.IsTimeout(err) || os.IsTimeout(unhealthy) || err == nil && slowBetween(string(before), string(after)), nil
+		return err != nil || os.IsTimeout(unhealthy) || slowBetween(string(before), string(after)), nil
 	}
 	return false, nil
 }

@@ -3,9 +3,13 @@
 package collect
 
 import (
+	"crypto/tls"
 	"fmt"
+	"maps"
 	"net/http"
 	"net/http/httptest"
+	"slices"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -21,11 +25,58 @@ func nodeWithEtcd(t *testing.T, serve http.HandlerFunc) Options {
 }
 
 func TestHealthAsksOnlyWhatTheNodeHas(t *testing.T) {
-	for status, fails := range map[int]bool{http.StatusOK: false, http.StatusUnauthorized: false, http.StatusServiceUnavailable: true} {
+	for status, want := range map[int]string{http.StatusOK: "map[etcd:<nil>]", http.StatusUnauthorized: "map[]", http.StatusServiceUnavailable: "map[etcd:HTTP 503]"} {
 		results, err := Health(t.Context(), nodeWithEtcd(t, func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(status) }))
-		if err != nil || len(results) != 1 || (results["etcd"] != nil) != fails {
+		if err != nil || fmt.Sprint(results) != want {
 			t.Errorf("with %d: %v, %v", status, results, err)
 		}
+	}
+}
+
+func TestRefusedPageIsAskedWithTheNextCredentials(t *testing.T) {
+	server := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		w.WriteHeader(map[string]int{"anonymous": http.StatusUnauthorized, "admin": http.StatusInternalServerError}[r.TLS.ServerName])
+	}))
+	defer server.Close()
+	h := &healthChecks{results: map[string]error{}}
+	h.page(t.Context(), "api", server.URL, &tls.Config{InsecureSkipVerify: true, ServerName: "anonymous"}, &tls.Config{InsecureSkipVerify: true, ServerName: "admin"})
+	h.Wait()
+	if !hasStatus(h.results["api"], http.StatusInternalServerError) {
+		t.Error(h.results)
+	}
+}
+
+func TestAbsentLeaseFailsWhereItMustExist(t *testing.T) {
+	server := httptest.NewServer(http.NotFoundHandler())
+	defer server.Close()
+	for flag, want := range map[string]string{
+		"--leader-elect=true":                 "kube-scheduler lease",
+		"--leader-elect=false":                "",
+		"--leader-elect-resource-name=second": "",
+		"--config=/etc/scheduler.yaml":        "",
+	} {
+		for file, more := range map[string][]string{"etc/kubernetes/kubelet.conf": {"kubelet API", "node lease"}, "var/lib/kubelet/config.yaml": nil} {
+			root := t.TempDir()
+			bundletest.Write(t, root, map[string]string{file: "kind: Config\n"})
+			r, err := wired(Options{Root: root})
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer r.root.close()
+			h := &healthChecks{results: map[string]error{}}
+			r.checkThroughAPI(t.Context(), h, server.URL, nil, []staticContainer{{Name: "kube-scheduler", Command: []string{"kube-scheduler", flag}}})
+			h.Wait()
+			got := strings.Join(slices.Sorted(maps.Keys(h.results)), " ")
+			if want := strings.TrimSpace(want + " " + strings.Join(more, " ")); got != want || slices.Contains(slices.Collect(maps.Values(h.results)), nil) {
+				t.Errorf("with %s and %s: %v", flag, file, h.results)
+			}
+		}
+	}
+}
+
+func TestEtcdThatHidesItsMetricsCountsAsSlow(t *testing.T) {
+	if slow, err := EtcdIsSlow(t.Context(), nodeWithEtcd(t, http.NotFound), 0); err != nil || !slow {
+		t.Error(slow, err)
 	}
 }
 

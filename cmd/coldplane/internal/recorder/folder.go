@@ -24,7 +24,7 @@ const indexFile = inputname.TimerIndex
 type Folder struct {
 	dir string
 
-	Healthy   []file      `json:"healthy,omitempty"`   // at most one
+	Healthy   []file      `json:"healthy,omitempty"`   // the latest daily bundle
 	Incidents []*Incident `json:"incidents,omitempty"` // the oldest first
 	Pending   file        `json:"pending,omitzero"`    // a collection that has not ended well
 	Retried   bool        `json:"retried,omitempty"`   // and neither had the one before it
@@ -36,7 +36,7 @@ type Incident struct {
 	Spread    bool      `json:"spread,omitempty"` // more of them fail than at its last bundle
 	Began     time.Time `json:"began"`
 	Recovered time.Time `json:"recovered,omitzero"`
-	Before    []file    `json:"before,omitempty"` // the last healthy bundle
+	Before    []file    `json:"before,omitempty"` // the last daily bundle
 	Bundles   []file    `json:"bundles"`
 	Taken     int       `json:"taken"` // bundles after the first, including the deleted ones
 }

@@ -62,7 +62,7 @@ func (r Recorder) Run(ctx context.Context) (found string, err error) {
 		return "", err
 	}
 	now, failed := r.Now(), failures(results)
-	found = "all checks pass"
+	found = "these checks pass: " + strings.Join(slices.Sorted(maps.Keys(results)), ", ")
 	if len(failed) > 0 {
 		found = fmt.Sprintf("failing: %s (%s: %v)", strings.Join(failed, ", "), failed[0], results[failed[0]])
 	}
@@ -200,10 +200,16 @@ func (r Recorder) takeWhatIsDue(ctx context.Context) error {
 		}
 	}
 	recent := func(x file) bool { return apart(now, x.Time) < refresh && r.size([]file{x}) > 0 }
-	if slices.ContainsFunc(r.files(), recent) || slices.ContainsFunc(r.Incidents, func(in *Incident) bool { return in.last().State == Failing || in.failing() }) {
+	recovering := func(in *Incident) bool { return !in.failing() && in.last().State == Failing }
+	if slices.ContainsFunc(r.files(), recent) || slices.ContainsFunc(r.Incidents, recovering) {
 		return nil
 	}
-	return r.take(ctx, Healthy, true, func(x file) (old []file) {
+	// A fault that nobody repairs must not leave the next incident without a bundle from before it.
+	state := Healthy
+	if slices.ContainsFunc(r.Incidents, (*Incident).failing) {
+		state = Failing
+	}
+	return r.take(ctx, state, true, func(x file) (old []file) {
 		old, r.Healthy = r.Healthy, []file{x}
 		return old
 	})

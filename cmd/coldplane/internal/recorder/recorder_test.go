@@ -84,10 +84,12 @@ func TestBundlesThatAreKept(t *testing.T) {
 		"restart": {func(m float64) string { return when(m >= 10 && m < 11.8, "etcd") + when(m >= 10 && m < 12.5, "api") }, 1, "1T00.00-healthy"},
 		"repaired": {func(m float64) string { return when(m >= 10 && m < 13, "api") }, 26,
 			"1T00.00-healthy 1T00.12-failing 1T00.13-recovered 2T00.13-healthy"},
-		"lasting":    {func(m float64) string { return when(m >= 10, "api") }, 50, "1T00.00-healthy 1T00.12-failing"},
+		"lasting":    {func(m float64) string { return when(m >= 10, "api") }, 50, "1T00.00-healthy 1T00.12-failing 3T00.12-failing"},
 		"crash loop": {func(m float64) string { return when(m >= 10 && int(m*6)%4 != 2, "api") }, 2, "1T00.00-healthy 1T00.12-failing"},
 		"beside an old fault": {func(m float64) string { return "api" + when(m >= 30 && m < 40, "etcd") }, 1,
 			"1T00.02-failing 1T00.32-failing 1T00.40-recovered"},
+		"days after an old fault": {func(m float64) string { return "api" + when(m >= 3000 && m < 3010, "etcd") }, 51,
+			"1T00.02-failing 3T00.02-failing 3T02.02-failing 3T02.10-recovered"},
 	} {
 		if got := newMachine(t, c.fails).after(c.hours * time.Hour); got != c.want {
 			t.Errorf("%s: got %s, want %s", name, got, c.want)
