@@ -104,12 +104,21 @@ func (k *ticket) ownName(c *collection, all []series) string {
 // Its bundle would pass off the earlier state, such as a member that is alive, as the present one.
 func (s series) isBehind(o series) bool {
 	c := s.newest()
-	if len(o) <= len(s) || c.header.Mounted || !slices.ContainsFunc(o, (*collection).ofControlPlane) || c.otherCA(o[len(o)-2]) {
-		return false
-	}
 	age := o.newest().at.Sub(c.at)
-	return age > time.Minute && c.at.Sub(o[len(o)-2].at) < age
+	switch {
+	case c.header.Mounted || !slices.ContainsFunc(o, (*collection).ofControlPlane):
+		return false
+	case c.byTimer():
+		return age > timerSpread && !c.otherCA(o.newest())
+	}
+	return len(o) > len(s) && !c.otherCA(o[len(o)-2]) && age > time.Minute && c.at.Sub(o[len(o)-2].at) < age
 }
+
+// timerSpread is how far apart the timers of several nodes collect one failure. Each of their bundles marks
+// a change of state, so two that are further apart show different states of the cluster.
+const timerSpread = 90 * time.Second
+
+func (c *collection) byTimer() bool { return slices.Contains(c.header.Labels, inputname.TimerLabel) }
 
 // mountOne makes the node of a bundle, which stays out of the set if it is of the past.
 func (k *ticket) mountOne(c *collection, past bool) {
@@ -133,7 +142,7 @@ func (c *collection) supersede(old *collection) {
 		old.note(msg.Sprintf("The order of %s and %s is in doubt, because their times do not show which is newer. The state of %s is taken from the second.", inputname.InSentence(old.src.label), inputname.InSentence(c.src.label), n.Name))
 	case old.rebuilt(c):
 		old.note(msg.Sprintf("%s (%s) is from another machine, before %s was rebuilt. It is used only as history.", inputname.InSentence(old.src.label), FormatTime(old.at), n.Name))
-	case !slices.Contains(old.header.Labels, inputname.TimerLabel): // its bundles are meant as history
+	case !old.byTimer(): // its bundles are meant as history
 		old.note(msg.Sprintf("%s (%s) is an older bundle of %s, used only as history.", inputname.InSentence(old.src.label), FormatTime(old.at), n.Name))
 	}
 }
@@ -142,9 +151,11 @@ func (c *collection) supersede(old *collection) {
 func rounds(past []*collection) (out [][]*Node) {
 	const spread = 10 * time.Minute
 	slices.SortStableFunc(past, func(a, b *collection) int { return a.at.Compare(b.at) })
+	var first *collection
 	for i, c := range past {
-		if i == 0 || c.at.Sub(past[i-1].at) > spread || slices.ContainsFunc(out[len(out)-1], func(n *Node) bool { return n.Name == c.node.Name }) {
-			out = append(out, nil)
+		if i == 0 || c.at.Sub(past[i-1].at) > spread || (c.byTimer() || first.byTimer()) && c.at.Sub(first.at) > timerSpread ||
+			slices.ContainsFunc(out[len(out)-1], func(n *Node) bool { return n.Name == c.node.Name }) {
+			out, first = append(out, nil), c
 		}
 		out[len(out)-1] = append(out[len(out)-1], c.node)
 	}

@@ -13,12 +13,14 @@ import (
 	"time"
 
 	"coldplane/bundle/archive"
+	"coldplane/internal/text/inputname"
 )
 
 // A taken describes a bundle. The zero value is cp1 in its first boot. Times are in minutes.
 type taken struct {
 	name, host, machine, address, ca string
 	booted, at, wrong, written       int
+	labels                           []string
 }
 
 const (
@@ -34,7 +36,7 @@ func (b taken) String() string {
 	minute := func(m int) time.Time { return time.Date(2026, 6, 1, 0, m+b.wrong, 0, 0, time.UTC) }
 	name, address := cmp.Or(b.name, "cp1"), cmp.Or(b.address, "10.0.0.1")
 	var out bytes.Buffer
-	w, err := archive.NewWriter(&out, archive.Header{BundleID: fmt.Sprintf("%#v", b), Node: name, CollectedAt: minute(b.at),
+	w, err := archive.NewWriter(&out, archive.Header{BundleID: fmt.Sprintf("%#v", b), Node: name, Labels: b.labels, CollectedAt: minute(b.at),
 		Clock: archive.Clock{BootID: fmt.Sprint(b.name, b.host, b.machine, b.booted), BootSeconds: float64(b.at-b.booted) * 60}}, archive.Options{})
 	files := map[string]string{
 		"etc/machine-id":            cmp.Or(b.machine, name),
@@ -111,7 +113,7 @@ func TestTwoBundlesOfOneName(t *testing.T) {
 		files := map[string]string{"a": first.String(), "b": c.second.String()}
 		_, told := openTicket(t, files, Options{})
 		expectTold(t, name, told, c.want)
-		if s, told := openTicket(t, files, Options{EveryInput: true}); len(s.Nodes) != 2 && c.second != first {
+		if s, told := openTicket(t, files, Options{EveryInput: true}); len(s.Nodes) != 2 && name != "a copy" {
 			t.Errorf("%s: not every input is kept: %s", name, told)
 		}
 	}
@@ -121,6 +123,28 @@ func TestNodeThatWasNotCollectedAgain(t *testing.T) {
 	for at, want := range map[int]string{61: "cp1=/new |and cp2 was not", 89: "cp1=/new cp2=/other |"} {
 		_, told := openTicket(t, map[string]string{"old": taken{at: 60}.String(), "new": taken{at: 90}.String(), "other": taken{name: "cp2", address: "10.0.0.2", at: at}.String()}, Options{})
 		expectTold(t, fmt.Sprint(at), told, want)
+	}
+}
+
+func TestTimersOfSeveralNodes(t *testing.T) {
+	files := map[string]string{}
+	for node, minutes := range map[string][]int{"1": {10, 20, 23, 30}, "2": {11, 26, 40}} {
+		for _, at := range minutes {
+			files[fmt.Sprint(at)] = taken{name: "cp" + node, address: "10.0.0." + node, at: at, labels: []string{inputname.TimerLabel}}.String()
+		}
+	}
+	s, told := openTicket(t, files, Options{})
+	expectTold(t, "the present", told, "cp2=/40 |and cp1 was not")
+	var rounds [][]int
+	for _, round := range s.History {
+		var minutes []int
+		for _, n := range round {
+			minutes = append(minutes, n.CollectedAt.Minute())
+		}
+		rounds = append(rounds, minutes)
+	}
+	if got := fmt.Sprint(rounds); got != "[[10 11] [20] [23] [26] [30]]" {
+		t.Errorf("the rounds are %s", got)
 	}
 }
 

@@ -12,14 +12,9 @@ import (
 	"net"
 	"net/http"
 	"net/url"
-	"path"
 	"slices"
 	"strings"
 	"sync"
-
-	"google.golang.org/grpc"
-	"google.golang.org/grpc/credentials/insecure"
-	runtimev1 "k8s.io/cri-api/pkg/apis/runtime/v1"
 
 	"coldplane/internal/evidence/yamlfields"
 )
@@ -61,13 +56,15 @@ type healthChecks struct {
 }
 
 func (h *healthChecks) start(name string, check func() error) {
-	h.Go(func() {
-		if err := check(); !errors.Is(err, errUndecided) {
-			h.mu.Lock()
-			defer h.mu.Unlock()
-			h.results[name] = err
-		}
-	})
+	h.Go(func() { h.record(name, check()) })
+}
+
+func (h *healthChecks) record(name string, result error) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if !errors.Is(result, errUndecided) {
+		h.results[name] = result
+	}
 }
 
 // page checks a health page, with the first of the credentials that the server accepts.
@@ -131,34 +128,18 @@ func (r *run) checkKubelet(ctx context.Context, h *healthChecks) {
 	if port := cmp.Or(config.Value("healthzPort"), "10248"); port != "0" {
 		h.page(ctx, "kubelet", "http://"+localAddress(config.Value("healthzBindAddress"), port)+"/healthz", nil)
 	}
-	h.start("container runtime", func() (first error) {
-		for _, socket := range r.paths.sockets {
-			err := runtimeAnswers(ctx, r.root.path+socket)
-			if err == nil {
-				return nil
-			}
-			first = cmp.Or(first, err)
-		}
-		return first
-	})
-}
-
-func runtimeAnswers(ctx context.Context, socket string) error {
-	conn, err := grpc.NewClient("unix://"+path.Clean(socket), grpc.WithTransportCredentials(insecure.NewCredentials()))
-	if err != nil {
-		return err
-	}
-	defer conn.Close()
-	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
-	defer cancel()
-	_, err = runtimev1.NewRuntimeServiceClient(conn).Version(ctx, &runtimev1.VersionRequest{})
-	return err
+	r.checkRuntime(ctx, h)
 }
 
 // checkControlPlane expects a component by its credentials too, because its manifest may be lost or broken.
 func (r *run) checkControlPlane(ctx context.Context, h *healthChecks) {
 	unverified := &tls.Config{InsecureSkipVerify: true} //nolint:gosec // health pages only
 	containers := r.staticContainers()
+	for _, c := range containers {
+		if address := c.livenessURL(); address != "" && slices.Contains(controlPlane, c.Name) {
+			h.page(ctx, c.Name+" liveness probe", address, unverified)
+		}
+	}
 	listener := func(name, credential, port string) string {
 		bound := ""
 		if i := slices.IndexFunc(containers, func(c staticContainer) bool { return c.Name == name }); i >= 0 {
@@ -169,7 +150,7 @@ func (r *run) checkControlPlane(ctx context.Context, h *healthChecks) {
 		return "https://" + localAddress(bound, port)
 	}
 	for name, port := range map[string]string{"kube-controller-manager": "10257", "kube-scheduler": "10259"} {
-		if server := listener(name, kubeDir+"/"+strings.TrimPrefix(name, "kube-")+".conf", port); server != "" {
+		if server := listener(name, kubeconfigOf(name), port); server != "" {
 			h.page(ctx, name, server+"/healthz", unverified)
 		}
 	}
@@ -180,13 +161,29 @@ func (r *run) checkControlPlane(ctx context.Context, h *healthChecks) {
 	}
 	if server := listener("kube-apiserver", credential, port); server != "" {
 		credentials := []*tls.Config{unverified}
-		if admin := r.kubeconfigTLS(r.paths.layout.Admin, kubeDir+"/super-admin.conf"); admin != nil {
-			admin.ServerName = "kubernetes" // the certificate does not name the loopback address
+		if admin := r.localClient(r.paths.layout.Admin, kubeDir+"/super-admin.conf"); admin != nil {
 			credentials = append(credentials, admin)
 			r.checkThroughAPI(ctx, h, server, admin, containers)
 		}
 		h.page(ctx, "kube-apiserver", server+"/readyz", credentials...)
 	}
+}
+
+var controlPlane = []string{"etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler"}
+
+// livenessURL is what the kubelet asks before it kills a container. It is "" unless that is an address of this node.
+func (c staticContainer) livenessURL() string {
+	get := c.Liveness.Get
+	for _, port := range c.Ports {
+		if port.Name == get.Port {
+			get.Port = port.Number
+		}
+	}
+	address := net.JoinHostPort(get.Host, get.Port)
+	if get.Port == "" || !ownAddress(address) {
+		return ""
+	}
+	return strings.ToLower(cmp.Or(get.Scheme, "http")) + "://" + address + "/" + strings.TrimPrefix(get.Path, "/")
 }
 
 // ownEtcd returns the client URLs of etcd that are on this node.

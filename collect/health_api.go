@@ -9,6 +9,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"net/url"
 	"slices"
 	"strings"
 	"time"
@@ -35,6 +36,9 @@ func (r *run) checkThroughAPI(ctx context.Context, h *healthChecks, server strin
 	for _, leader := range []string{"kube-controller-manager", "kube-scheduler"} {
 		if uses, certain := usesDefaultLease(leader, containers); uses {
 			check(leader+" lease", leases+"kube-system/leases/"+leader, certain, r.leaseIsHeld)
+			if certain {
+				h.start(leader+" access", func() error { return r.canRead(ctx, kubeconfigOf(leader), server) })
+			}
 		}
 	}
 	check("aggregated APIs", "/apis/apiregistration.k8s.io/v1/apiservices?resourceVersion=0&labelSelector=!kube-aggregator.kubernetes.io/automanaged", false, allAvailable)
@@ -47,7 +51,38 @@ func (r *run) checkThroughAPI(ctx context.Context, h *healthChecks, server strin
 	}
 }
 
-// usesDefaultLease reports whether a component elects its leader with the Lease of its name, and whether its manifest proves that.
+// canRead tries a component's kubeconfig, because a standby that could not take over passes all other checks.
+// If its server is on another machine, the node's own is asked instead.
+func (r *run) canRead(ctx context.Context, kubeconfig, server string) error {
+	cfg := r.localClient(kubeconfig)
+	if cfg == nil {
+		return errUndecided
+	}
+	if m := serverKV.FindSubmatch(r.root.small(kubeconfig)); m != nil {
+		if u, err := url.Parse(string(m[1])); err == nil && (ownAddress(u.Host) || strings.EqualFold(u.Hostname(), hostName(r.root))) {
+			server = "https://" + u.Host
+		}
+	}
+	_, err := readPage(ctx, httpClient(cfg), server+"/api/v1/nodes?resourceVersion=0&fieldSelector=metadata.name=none")
+	return err
+}
+
+// localClient has the credentials of the first usable kubeconfig, for the node's own API server. It is nil without one.
+func (r *run) localClient(kubeconfigs ...string) *tls.Config {
+	cfg := r.kubeconfigTLS(kubeconfigs...)
+	if cfg != nil {
+		cfg.ServerName = "kubernetes" // the certificate does not name the loopback address
+	}
+	return cfg
+}
+
+// kubeconfigOf returns the file that kubeadm writes for the controller manager or the scheduler.
+func kubeconfigOf(component string) string {
+	return kubeDir + "/" + strings.TrimPrefix(component, "kube-") + ".conf"
+}
+
+// usesDefaultLease reports whether a component elects its leader with the Lease of its name.
+// That is certain if its manifest has no configuration file and no other kubeconfig than kubeadm's.
 func usesDefaultLease(component string, containers []staticContainer) (uses, certain bool) {
 	i := slices.IndexFunc(containers, func(c staticContainer) bool { return c.Name == component })
 	if i < 0 {
@@ -60,7 +95,7 @@ func usesDefaultLease(component string, containers []staticContainer) (uses, cer
 		differs("leader-elect-resource-name", component) || differs("leader-elect-resource-namespace", "kube-system") {
 		return false, true
 	}
-	return true, len(containers[i].values([]string{"config"})) == 0
+	return true, len(containers[i].values([]string{"config"})) == 0 && !differs("kubeconfig", kubeconfigOf(component))
 }
 
 func (r *run) leaseIsHeld(body []byte) error {

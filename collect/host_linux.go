@@ -193,9 +193,19 @@ func procAddress(s string) (string, int, bool) {
 	return net.IP(b).String(), int(port), true
 }
 
+// mountTable is that of the first process, because a service with ProtectSystem sees every file system as read-only.
+// In a chroot, or in a container that shares the host's processes, that table has other paths.
+func mountTable() string {
+	own, err := os.Stat("/")
+	if first, errFirst := os.Stat("/proc/1/root"); err == nil && errFirst == nil && os.SameFile(own, first) {
+		return readText("/proc/1/mountinfo")
+	}
+	return readText("/proc/self/mountinfo")
+}
+
 func mounts(ctx context.Context, r *nodeRoot) []hostfacts.Mount {
 	out := []hostfacts.Mount{}
-	for line := range strings.Lines(readText("/proc/self/mountinfo") + "\n") {
+	for line := range strings.Lines(mountTable() + "\n") {
 		f := strings.Fields(line)
 		i := slices.Index(f, "-")
 		if i < 6 || i+3 >= len(f) || ctx.Err() != nil {

@@ -15,7 +15,14 @@ import (
 type staticContainer struct {
 	Name, Image   string
 	Command, Args []string
-	VolumeMounts  []struct {
+	Ports         []struct {
+		Name   string
+		Number string `yaml:"containerPort"`
+	}
+	Liveness struct {
+		Get struct{ Scheme, Host, Port, Path string } `yaml:"httpGet"`
+	} `yaml:"livenessProbe"`
+	VolumeMounts []struct {
 		Name      string
 		MountPath string `yaml:"mountPath"`
 		SubPath   string `yaml:"subPath"`

@@ -125,8 +125,12 @@ func (a *analysis) addHistory() {
 		node, source string
 	}
 	r := a.report
+	var earlier []*report.Report
+	for _, then := range a.past {
+		earlier = append(earlier, then.report)
+	}
+	stories.Prepend(a.engine, r, earlier)
 	for _, then := range slices.Backward(a.past) {
-		stories.Prepend(a.engine, r, then.report)
 		known := map[key]bool{}
 		for _, e := range r.Timeline {
 			known[key{e.Time.UnixNano(), e.Node, e.Source}] = true

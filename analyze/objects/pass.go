@@ -96,7 +96,7 @@ func ask(s *Set, sel selection, qs ...asker) {
 		if q.full() && s.Store.Whole() {
 			reason = bundle.LimitReached
 		}
-		s.omit(&bundle.MissingError{Evidence: string(bundle.KindStore), Reason: reason, Detail: q.Unread(typ)})
+		s.omit(&bundle.MissingError{Evidence: string(bundle.KindStore), Reason: reason, Detail: q.Unread(etcdstore.Resource(typ))})
 	}
 }
 

@@ -269,7 +269,7 @@ func process(c *analyze.Ctx, v *View, n *bundle.Node, note func(*Member, proof))
 	}
 	p := Proof{Life: Alive, Ref: now.Ref, Message: msg.Sprintf("etcd on %s: %s", n.Name, now.Text)}
 	switch latest, _ := s.Latest(); {
-	case now.Ref.IsZero(), now.State == health.Unknown:
+	case now.Ref.IsZero(), now.State == health.Unknown, s.UpUntilOff():
 		return
 	case now.Source >= health.Processes && (now.State == health.Down || s.Restarting),
 		now.Source == health.Logs && (s.Restarting || latest.Log != nil && latest.Failed()):

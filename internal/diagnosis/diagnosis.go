@@ -41,6 +41,8 @@ type Diagnosis struct {
 	now   *state.Present
 	file  *propose.CaseFile
 	found cause.Result
+
+	faultBehindChange msg.Text // what is wrong, if the headline begins with the change that brought it about
 }
 
 func (d *Diagnosis) oneCluster() bool { return len(d.Clusters) == 0 }
@@ -88,7 +90,7 @@ func (d *Diagnosis) addStory() {
 			d.Report.Results = append(d.Report.Results, report.Result{Rule: "story", Subject: report.SubjectAll, Outcome: report.Errored, Detail: fmt.Sprint("internal error: ", p)})
 		}
 	}()
-	story.Add(d.Report, d.file, d.Explain)
+	story.Add(d.Report, d.file, d.Explain, d.faultBehindChange)
 }
 
 // Judge writes the links and the verdict of a report whose evidence is not at hand. plan may set its Recovery.

@@ -136,6 +136,9 @@ func (d *Diagnosis) message(f *report.Finding, h *cause.Hypothesis) msg.Text {
 		text = msg.Sentences(l.Text, text, l.Detail)
 	}
 	if l := h.Change; l != nil {
+		if l.Text != "" && d.Engine != nil && d.isHeadline(h) && draftOf(h).Kind == report.Fault && !h.Reported {
+			d.faultBehindChange = msg.Plain(report.Sentence(d.Engine.Render(text)))
+		}
 		if text = msg.Sentences(l.Text, text, l.Detail); l.Basis == cause.Guessed {
 			f.Evidence = append(f.Evidence, l.Evidence...)
 		}

@@ -28,6 +28,7 @@ func (w *Words) translated(r *report.Report, o report.Options) *report.Report {
 	for _, m := range r.Messages {
 		if text, ok := msg.Fill(m.ID, m.Args); ok {
 			t.made[text] = m
+			t.quotable(text) // a story also quotes the findings of older bundles
 		}
 	}
 	for _, d := range o.Rules { // a finding without steps has its rule's advice

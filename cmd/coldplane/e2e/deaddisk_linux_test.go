@@ -46,3 +46,9 @@ func TestSlowJournalNotReplayed(t *testing.T) {
 	out := confined("rescue", point+"/intact", "--out", filepath.Join(dir, "rescued.db"))
 	expectPatterns(t, out, `\AINCOMPLETE.*`+said, "!To restore")
 }
+
+func TestNothingIsUpOnAMachineThatIsOff(t *testing.T) {
+	t.Parallel()
+	out := flatOutput(t, append([]string{"analyze", "-o", "wide"}, corpusArgs(t, "vm-dead-machine/*.tar.zst")...)...)
+	expectText(t, out, `Control plane: unknown.*1 member, last seen up.* etcd last seen`, `members up|(kubelets?|etcd|kube-apiserver) up\b`)
+}

@@ -84,6 +84,14 @@ func TestPastIncidents(t *testing.T) {
 }
 
 // The kubelet keeps no log of the API servers before the last change of their manifest.
+// The runtime dates the exits after the boot, and the kernel's log of that boot shows no shutdown.
+func TestPowerCutBeginsWhenTheMachineFellSilent(t *testing.T) {
+	all := storyOf(t, corpusDir+"/vm-power-cut/cp1.tar.zst")
+	if o := all[len(all)-1]; o.Cause == nil || o.Cause.Text != "cp1 lost power or crashed, and booted again." || o.From.Format(time.TimeOnly) != "22:17:29" {
+		t.Errorf("it began at %s, and the cause is %+v", o.From, o.Cause)
+	}
+}
+
 func TestAStartThatWasNotSeenIsUnknown(t *testing.T) {
 	files := storedFiles(t, runtimeAndAPI)
 	delete(files, "journal/containerd.log")

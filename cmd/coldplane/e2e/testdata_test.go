@@ -17,7 +17,7 @@ import (
 func TestBundlesHaveNoPathOfTheirHost(t *testing.T) {
 	root := regexp.MustCompile(`"root": *"(/[^"]*)"`)
 	// The top of an overlay, a node's own files, and the standard places of an installed lab.
-	neutral := regexp.MustCompile(`^/[^/]*$|^/(cp\d|w1|etc|run|sys|usr/local|var/lib|var/cache/coldplane-lab|opt/coldplane)(/|$)`)
+	neutral := regexp.MustCompile(`^/[^/]*$|^/(cp\d|w1|etc|run|sys|systemd|usr/local|var/lib|var/cache/coldplane-lab|opt/coldplane)(/|$)`)
 	checked := 0
 	err := filepath.WalkDir("../../../testdata", func(path string, _ fs.DirEntry, err error) error {
 		if err != nil || !strings.HasSuffix(path, ".tar.zst") {

@@ -110,7 +110,7 @@ func (c *CaseFile) recorded(in state.Period) (out []cause.Hypothesis) {
 		switch {
 		case e.Ref == nil || !in.Has(e.Time):
 		case state.IsBoot(e) && c.onlyRebooted(e, in):
-			add(e.Node, component.Host, reason.Stopped, measured(msg.Sprintf("%s was restarted.", e.Node), *e.Ref), state.Programs...)
+			add(e.Node, component.Host, reason.Stopped, measured(c.whyBooted(e), *e.Ref), state.Programs...)
 		case e.Change.Type == change.Restore && c.stoppedFor(e, in):
 			text := msg.Sprintf("etcd on %s was stopped, and restored from a snapshot.", e.Node)
 			if slices.ContainsFunc(c.ComponentLanes(component.APIServer), func(l *state.Lane) bool { return l.RanThrough(state.Around(e.Time, state.Shortest, state.Shortest)) }) {
@@ -134,6 +134,16 @@ func (c *CaseFile) recorded(in state.Period) (out []cause.Hypothesis) {
 		}
 	}
 	return out
+}
+
+func (c *CaseFile) whyBooted(boot report.Event) msg.Text {
+	for _, n := range c.Hosts {
+		changes, _ := change.OnNode.Get(c.Engine.Ctx(n.Node)) // always there
+		if n.Name == boot.Node && slices.ContainsFunc(changes, func(x change.Change) bool { return x.AfterPowerCut() && n.At(x.Time).Sub(boot.Time).Abs() < state.Lag }) {
+			return msg.Sprintf("%s lost power or crashed, and booted again.", boot.Node)
+		}
+	}
+	return msg.Sprintf("%s was restarted.", boot.Node)
 }
 
 // onlyRebooted reports an incident that began when a machine fell silent before a boot, and that ended by itself.

@@ -74,6 +74,8 @@ func (l *Lane) paintProcesses() {
 		}
 		gap := Span{Period: Period{x.To, next.From}, State: report.SpanDown, Text: msg.Text("it had exited"), Evidence: []analyze.Evidence{x.End}}
 		switch {
+		case x.cutOff:
+			gap.Text = msg.Text("its machine had stopped")
 		case l.loops(i) || x.Asked.IsZero() && !next.To.IsZero() && l.loops(i+1):
 			gap.State, gap.Text = report.SpanFailing, keptExiting
 		case !x.Asked.IsZero():

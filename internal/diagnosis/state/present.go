@@ -40,7 +40,7 @@ func Measure(e *analyze.Engine) *Present {
 		h, _ := health.OnNode.Get(e.Ctx(n)) // always there
 		for _, name := range append(slices.Clip(component.StaticPods), component.Kubelet) {
 			if !n.StoreOnly && (name == component.Kubelet || function.MeantToRun(e.Ctx(n), name)) {
-				p.Components[report.Subject{Node: n.Name, Component: name}] = statusOf(h.Of(name))
+				p.Components[report.Subject{Node: n.Name, Component: name}] = statusOf(h, name)
 			}
 		}
 	}
@@ -76,10 +76,13 @@ func (p *Present) Failing() bool {
 	return p.reported || p.Control.State == report.Dead || p.Control.State == report.PlaneDegraded
 }
 
-func statusOf(s *health.Status) Status {
+func statusOf(h *health.Node, c report.ComponentName) Status {
+	s := h.Of(c)
 	now := s.Now()
 	out := Status{report.NotKnown, now.Text, s.Since(), []bundle.Ref{now.Ref}}
 	switch {
+	case s.UpUntilOff():
+		out.State, out.Time = report.LastSeen, h.End
 	case now.State == health.Up:
 		out.State = report.Alive
 	case now.State == health.Failing && !s.Restarting:

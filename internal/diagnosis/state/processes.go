@@ -25,6 +25,7 @@ type Process struct {
 	Container string    // its short ID, if the runtime's journal shows it
 	Pod       string    // UID
 	unit      string    // of a service whose start is in the journal
+	cutOff    bool      // its machine stopped under it
 	Run       process.Run
 	Ready     time.Time // when it first said that it serves or leads; zero if its log does not
 	// Vanished says that another container has replaced it, and nothing shows when it ended.
@@ -39,7 +40,10 @@ type Process struct {
 // brief is less than a process that works lives.
 const brief = 45 * time.Second
 
-func (x Process) Brief() bool { return x.Ended && x.Length() < brief }
+// exitUnknown is the code that a runtime gives to a container whose end it did not see.
+const exitUnknown = 255
+
+func (x Process) Brief() bool { return x.Ended && !x.cutOff && x.Length() < brief }
 
 // firstSince reports that no other process can have started between a time and this one.
 func (x Process) firstSince(t time.Time) bool { return x.Watched && !x.Since.After(t) }
@@ -67,6 +71,11 @@ func (n *Host) processesOf(of report.ComponentName) []Process {
 		}
 	}
 	slices.SortStableFunc(all, func(a, b Process) int { return a.From.Compare(b.From) })
+	for i, x := range all { // after a power cut, the runtime dates the exits by its own next start
+		if x.Ended && slices.ContainsFunc(n.Boots, Period{x.From.Add(Instant), x.To}.Has) && x.Run.ExitCode() == exitUnknown {
+			all[i].To, all[i].Asked, all[i].cutOff = n.LastSignBefore(x.From, x.To), time.Time{}, true
+		}
+	}
 	n.findExits(all)
 	return all
 }

@@ -6,13 +6,29 @@ import (
 	"time"
 
 	"coldplane/analyze"
+	"coldplane/bundle"
 	"coldplane/internal/diagnosis/state"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 
-// Prepend extends the story of a report by that of an earlier collection, whose logs may be gone since.
-func Prepend(e *analyze.Engine, r, earlier *report.Report) {
+// Prepend adds the states and incidents of the reports on older bundles, which come the oldest first.
+func Prepend(e *analyze.Engine, r *report.Report, earlier []*report.Report) {
+	seen := caughtFaults{}
+	for _, o := range r.Incidents() {
+		if o.To == nil && o.Cause != nil {
+			seen[o.Cause] = o.Cause.Finding
+		}
+	}
+	for _, then := range slices.Backward(earlier) {
+		seen.prepend(e, r, then)
+	}
+}
+
+// caughtFaults are the causes that were read from the files while they had the fault, with the IDs of their findings.
+type caughtFaults map[*report.Cause]string
+
+func (seen caughtFaults) prepend(e *analyze.Engine, r, earlier *report.Report) {
 	now, _ := report.Fact[[]report.Lane](r, report.FactStates)
 	then, _ := report.Fact[[]report.Lane](earlier, report.FactStates)
 	if len(then) == 0 {
@@ -25,16 +41,21 @@ func Prepend(e *analyze.Engine, r, earlier *report.Report) {
 		caught := o.To == nil // its cause was read from the files while they had the fault
 		if caught {
 			o = cutOff(e, o, extent(then).To)
+			if o.Cause != nil {
+				seen[o.Cause] = o.Cause.Finding
+			}
 			// Logs may show only some of its effects, which ended before it did.
 			all = slices.DeleteFunc(all, func(x report.Outage) bool { return x.To != nil && x.To.After(o.From) && x.To.Before(*o.To) })
 		}
 		if o.Cause != nil {
 			o.Cause.Finding = ""
 		}
-		if i := slices.IndexFunc(all, func(x report.Outage) bool { return x.Overlaps(o.From, *o.To) }); i >= 0 {
-			complete(&all[i], o, caught)
-		} else {
+		if i := slices.IndexFunc(all, func(x report.Outage) bool { return x.Overlaps(o.From, *o.To) }); i < 0 {
 			added = append(added, o)
+		} else if seen.differ(all[i], o) && beginAfter(&all[i], *o.To) {
+			added = append(added, o)
+		} else {
+			complete(e, &all[i], o, caught)
 		}
 	}
 	all = append(all, added...)
@@ -47,10 +68,37 @@ func Prepend(e *analyze.Engine, r, earlier *report.Report) {
 	}
 }
 
+// differ reports two incidents in which bundles have caught different faults. Neither may hide the other.
+func (seen caughtFaults) differ(a, b report.Outage) bool {
+	return seen[a.Cause] != "" && seen[b.Cause] != "" && seen[a.Cause] != seen[b.Cause]
+}
+
+// beginAfter lets an incident begin with its first change or failure after a time, and reports whether it has one.
+func beginAfter(o *report.Outage, t time.Time) bool {
+	i := slices.IndexFunc(o.Story, func(m report.Moment) bool {
+		return m.Time.After(t) && (m.Part == report.PartChange || m.Part == report.PartFailure)
+	})
+	if i < 0 {
+		return false
+	}
+	if o.From.Before(t) {
+		o.From, o.BeganEarlier, o.Story = o.Story[i].Time, false, o.Story[i:]
+		o.Impact = slices.DeleteFunc(o.Impact, func(x report.Impact) bool { return x.To != nil && x.To.Before(o.From) })
+		for j := range o.Impact {
+			o.Impact[j].From = state.Latest(o.Impact[j].From, o.From)
+		}
+	}
+	return true
+}
+
 // complete adds to an incident what an earlier collection knew of it.
-func complete(o *report.Outage, earlier report.Outage, caught bool) {
+func complete(e *analyze.Engine, o *report.Outage, earlier report.Outage, caught bool) {
 	if o.To != nil && earlier.Cause != nil && (caught || o.Cause == nil) {
 		o.Summary, o.Cause, o.Unknown = earlier.Summary, earlier.Cause, earlier.Unknown
+	}
+	if o.To == nil && o.Cause == nil && earlier.Cause != nil && caught { // it may have been repaired since, and the effects last
+		o.Cause = new(*earlier.Cause)
+		o.Cause.Text = e.Render(msg.Sprintf("As of the bundle of %s: %s", bundle.FormatTime(*earlier.To), earlier.Cause.Text))
 	}
 	if (o.BeganEarlier || caught && o.To != nil) && earlier.From.Before(o.From) {
 		before := slices.DeleteFunc(slices.Clone(earlier.Story), func(m report.Moment) bool { return !m.Time.Before(o.From) })

@@ -21,15 +21,17 @@ type cluster struct {
 	report  *report.Report
 	file    *propose.CaseFile
 	explain cause.Explainer
+	fault   msg.Text
 }
 
 // Add gives a report that has its verdict the states over time and the incidents.
-func Add(r *report.Report, file *propose.CaseFile, explain cause.Explainer) {
+// fault is what the headline finds wrong, if its first sentence tells only of a change.
+func Add(r *report.Report, file *propose.CaseFile, explain cause.Explainer, fault msg.Text) {
 	e, states := file.Engine, file.Timeline
 	if states.Length() <= 0 {
 		return
 	}
-	c := &cluster{states, e, r, file, explain}
+	c := &cluster{states, e, r, file, explain, fault}
 	var all []report.Outage
 	for in := range states.Incidents(r) {
 		all = append(all, c.tell(in))
@@ -54,7 +56,7 @@ func (c *cluster) explanationOf(in state.Incident) *explanation {
 		if f == nil || c.report.Verdict.Claim != report.ClaimRootCause {
 			return nil
 		}
-		text := msg.Plain(report.Sentence(f.Message))
+		text := msg.Sentences(msg.Plain(report.Sentence(f.Message)), c.fault)
 		if f.Node != "" {
 			text = msg.Sprintf("%s: %s", f.Node, text)
 		}

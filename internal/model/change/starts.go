@@ -57,10 +57,15 @@ func howBooted(l *logs.Node, previous, boot time.Time) msg.Text {
 	case between(event.ShutDown, previous, boot):
 		return msg.Text("machine booted after a shutdown")
 	case between(event.UncleanShutdown, boot, boot.Add(sameBoot)):
-		return msg.Text("machine booted after a power cut or crash")
+		return afterPowerCut
 	}
 	return ""
 }
+
+var afterPowerCut = msg.Text("machine booted after a power cut or crash")
+
+// AfterPowerCut reports a boot that followed no shutdown.
+func (c Change) AfterPowerCut() bool { return c.boot == afterPowerCut }
 
 func versionField(name, from, to string) []report.ChangedField {
 	if from == "" || to == "" || from == to {

@@ -19,7 +19,6 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/config"
-	"coldplane/internal/model/disks"
 	"coldplane/internal/model/health"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -227,7 +226,7 @@ func (e *evidence) instances(c report.ComponentName) (out instances) {
 	for _, n := range e.nodes {
 		switch s, meant := n.runs(c); {
 		case !meant:
-		case s.Now().State == health.Up && !s.Observed() && (e.outdated(n) || disks.Off(n.Node)):
+		case s.UpUntilOff(), s.Now().State == health.Up && !s.Observed() && e.outdated(n):
 			out.unknown++
 		case s.Now().State == health.Up:
 			out.up++
@@ -282,6 +281,7 @@ func (e *evidence) kubelets() Status {
 		s := n.health.Of(component.Kubelet)
 		hostsPods := n.manifests != nil && n.manifests.ControlPlane() || n.manifests == nil && n.health.Of(component.APIServer).Expected
 		switch now := s.Now(); {
+		case s.UpUntilOff():
 		case now.State == health.Up:
 			up++
 		case s.Broken() && s.Expected && hostsPods && (s.Observed() || now.State == health.Failing || n.stayedDown(s)):

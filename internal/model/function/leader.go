@@ -1,6 +1,7 @@
 package function
 
 import (
+	"slices"
 	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
@@ -9,6 +10,7 @@ import (
 	"coldplane/analyze/objects"
 	"coldplane/analyze/quorum"
 	"coldplane/bundle"
+	"coldplane/internal/model/component"
 	"coldplane/internal/model/config"
 	"coldplane/internal/model/health"
 	"coldplane/internal/text/msg"
@@ -63,7 +65,9 @@ func (e *evidence) leader(function string, api Status) Status {
 			s.State, s.Time, s.Text = report.FunctionWorking, renewed, msg.Sprintf("%s renews its lease", name)
 		}
 	case health.BackingOff(e.health(), name, renewed, now):
-		s.Waiting, s.Text = true, waitsForRestart(name)
+		if !slices.ContainsFunc(e.nodes, func(n node) bool { return n.health.Of(component.APIServer).UpUntilOff() }) {
+			s.Waiting, s.Text = true, waitsForRestart(name)
+		}
 	case apiSeen: // old stored state alone says nothing of the present
 		s.State, s.Time, s.Text = report.FunctionFailing, renewed, msg.Sprintf("%s has had no leader since %s", name, bundle.FormatTime(renewed))
 		s.Evidence = []analyze.Evidence{{Ref: lease.Ref, Excerpt: "renewTime " + bundle.FormatTime(renewed)}}

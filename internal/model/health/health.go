@@ -26,6 +26,7 @@ import (
 	"coldplane/internal/diagnosis/observe/process"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/config"
+	"coldplane/internal/model/disks"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
@@ -85,6 +86,8 @@ type Status struct {
 	Service *Service
 	// Absent says that the runtime's list of containers has none of it that runs.
 	Absent bool
+
+	off bool // its machine was read from its disk
 }
 
 // Running returns its container that runs, or nil.
@@ -119,6 +122,9 @@ func (s *Status) Started() time.Time {
 // Observed reports that its state was seen at collection, and not inferred from logs or objects.
 func (s *Status) Observed() bool { return s.Now().Source >= Processes }
 
+// UpUntilOff reports that it was up when its machine last ran, which says nothing of the present.
+func (s *Status) UpUntilOff() bool { return s.off && s.Now().State == Up && !s.Observed() }
+
 // Now is the state at the end of the evidence.
 func (s *Status) Now() Interval { return s.Intervals[len(s.Intervals)-1] }
 
@@ -152,6 +158,7 @@ type Node struct {
 	Judge *over.Judge
 
 	settings  config.Node
+	off       bool      // see disks.Off
 	collected bool      // End is the time of a collection
 	written   time.Time // see lastWrite
 	by        map[report.ComponentName]*Status
@@ -212,6 +219,7 @@ var OnNode = &analyze.Fact[*Node]{
 		n := &Node{End: e.end, Serving: e.probed(Interval{}).State == Up, Booted: e.booted(), NotJoined: e.notJoined(), JoinStopped: e.joinStopped(),
 			written: e.lastWrite(), collected: c.Node().Live || !c.Node().CollectedAt.IsZero(), by: map[report.ComponentName]*Status{}}
 		n.settings, _ = config.OnNode.Get(c) // always there
+		n.off = disks.Off(c.Node())
 		n.Judge = &over.Judge{Marks: new(sync.Map), Logs: e.logs, End: n.End, Booted: n.Booted, Serving: n.Serving, RuntimeReady: e.runtimeAnswered(), Mounts: optional(host.Mounts, c),
 			Written: e.acceptedWrite(), Components: map[report.ComponentName]*over.Component{}}
 		e.judge = n.Judge
@@ -225,7 +233,7 @@ var OnNode = &analyze.Fact[*Node]{
 
 // add tells the judge of a component too, which then weighs the errors of its clients.
 func (n *Node) add(s *Status, by signature.Emitter) {
-	n.by[s.Component] = s
+	n.by[s.Component], s.off = s, n.off
 	n.Judge.Components[s.Component] = &over.Component{Runs: s.Runs, By: by, Up: s.Now().State == Up, Broken: s.Broken(),
 		Observed: s.Observed(), Repaired: s.Repaired, Started: s.Started(), Since: s.Since()}
 }

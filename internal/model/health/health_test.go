@@ -150,6 +150,28 @@ func TestProcessThatCrashedDuringCollection(t *testing.T) {
 	}
 }
 
+func TestProcessThatABusyRuntimeStartedLate(t *testing.T) {
+	s := newScene().runs(component.Etcd, run{10 * time.Second, 9 * time.Second, "2 Error", []string{"panic: failed to open database", "goroutine 1 [running]:"}}).
+		file("host/processes.json", `[{"pid":546,"ppid":1,"comm":"etcd","state":"S","startedAt":%q}]`, now.Add(-15*time.Second).Format(time.RFC3339))
+	created := func(ago time.Duration) string { return fmt.Sprint(now.Add(-ago).UnixNano()) }
+	s.file("crictl/ps.json", "%s", strings.Replace(string(s.files["crictl/ps.json"]), created(10*time.Second), created(16*time.Second), 1))
+	if now := s.health(t).Of(component.Etcd).Now(); now.State != health.Down {
+		t.Errorf("it is %s (%s)", now.State, now.Text)
+	}
+}
+
+func TestStandbyFailsSinceItsErrorsBegan(t *testing.T) {
+	s := newScene().runs(component.ControllerManager, run{began: time.Hour, ended: 59 * time.Minute, lines: []string{standby}})
+	const log = "var/log/pods/kube-system_kube-controller-manager-cp1_u1/kube-controller-manager/0.log"
+	for ago := 2 * time.Minute; ago > 0; ago -= 3 * time.Second {
+		at := now.Add(-ago)
+		s.file(log, "%s%s stderr F E%s       1 a.go:1] %s\n", s.files[log], at.Format(time.RFC3339Nano), at.Format("0102 15:04:05.000000"), forbidden[2:])
+	}
+	if got := s.health(t).Of(component.ControllerManager).Now(); got.State != health.Failing || now.Sub(got.From) != 2*time.Minute {
+		t.Errorf("it is %s since %s", got.State, got.From)
+	}
+}
+
 func TestLostLeaseIsRepairedOnlyWithoutErrors(t *testing.T) {
 	for last, want := range map[string]bool{standby: true, forbidden: false} {
 		s := newScene().ready().runs(component.ControllerManager, run{time.Hour, time.Minute, "1 Error", []string{forbidden, leaseLost}},

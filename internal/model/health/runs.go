@@ -40,6 +40,9 @@ func (e *evidence) failing(s *Status) Interval {
 	case len(s.Errors) == 0:
 	case run.Log.Started && !run.Log.Ready && age > 30*time.Second && !run.Log.Stream.File.Elided && s.awaited(run.Log):
 		in.Text = "has not become ready and keeps logging errors"
+		if began := errorsBegan(s.Errors); s.standsBy() && began.Sub(in.From) > process.Starting {
+			in.From = began
+		}
 		return in
 	case s.Component == component.APIServer:
 		if out := e.logs.StoreOutage(); len(out) > 0 && out[len(out)-1].Open && out[len(out)-1].To.Sub(out[len(out)-1].From) > 20*time.Second {
@@ -100,4 +103,19 @@ func (e *evidence) history(s *Status) (out []Interval) {
 		out = append(out, in, Interval{State: Down, From: r.EndedAt(), Source: in.Source, Text: "exited", Ref: in.Ref})
 	}
 	return out
+}
+
+// standsBy reports a component that never becomes ready while another one leads, and may have worked until its errors began.
+func (s *Status) standsBy() bool {
+	return s.Component == component.ControllerManager || s.Component == component.Scheduler
+}
+
+// errorsBegan is the start of the longest streak that goes on.
+func errorsBegan(errs []scan.Template) (began time.Time) {
+	for _, t := range errs {
+		if all := t.Streaks(); len(all) > 0 && (began.IsZero() || all[len(all)-1].First.Before(began)) {
+			began = all[len(all)-1].First
+		}
+	}
+	return began
 }

@@ -1,6 +1,7 @@
 package health
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -143,7 +144,11 @@ func (s *Status) crashedSince(started time.Time) bool {
 	const skew = 2 * time.Second // of a start time in /proc, which counts from the second of the boot
 	latest, ok := s.Latest()
 	return ok && latest.Ended() && slices.ContainsFunc(s.Runs, func(r process.Run) bool {
-		return r.Crashed() && r.Began().Sub(started).Abs() <= skew && r.EndedAt().After(started)
+		created := r.Began()
+		if r.Container != nil { // its process exists before a busy runtime calls it started
+			created = cmp.Or(r.Container.CreatedAt, created)
+		}
+		return r.Crashed() && created.Sub(started) <= skew && started.Sub(r.Began()) <= skew && r.EndedAt().After(started)
 	})
 }
 

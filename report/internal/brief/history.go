@@ -9,14 +9,14 @@ import (
 	"coldplane/report/words"
 )
 
-// history adds a line for each of the last incidents that have ended, with its cause and the change before it.
+// history adds a line for each of the last incidents that the headline does not explain, with its cause and the change before it.
 func (b *Brief) history(r *report.Report, say *words.Words) {
 	const most = 8
 	all := r.Incidents()
 	for i, o := range all {
 		change := lastChange(o, say)
 		switch {
-		case o.To == nil, i < len(all)-most:
+		case o.To == nil && (o.Cause == nil || o.Cause.Finding != ""), i < len(all)-most:
 		case i == len(all)-1 && b.Past: // the rest of it is told
 			b.Detail = strings.TrimSpace(b.Detail + " " + change)
 		default:

@@ -77,7 +77,14 @@ func (b *Brief) recovered(r *report.Report, say *words.Words) {
 
 // tells reports a cause whose text has the repair.
 func tells(c *report.Cause, repair *report.Moment) bool {
-	return c != nil && (c.WithRepair || repair.Evidence != nil && strings.HasSuffix(c.Text, repair.Evidence.Path+"."))
+	switch {
+	case c == nil:
+		return false
+	case c.WithRepair || repair.Evidence == nil:
+		return c.WithRepair
+	}
+	onlyEvidence := len(c.Evidence) == 1 && c.Evidence[0].Line > 0 && c.Evidence[0] == *repair.Evidence // as the boot after a power cut
+	return onlyEvidence || strings.HasSuffix(c.Text, repair.Evidence.Path+".")
 }
 
 // repaired heads the report of a terminal that ends well. That shows nothing of the rest of the cluster, so it is never OK.

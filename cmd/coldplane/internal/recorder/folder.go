@@ -33,7 +33,7 @@ type Folder struct {
 // An Incident is a failure with its relapses.
 type Incident struct {
 	Checks    []string  `json:"checks"`           // that failed when it last began
-	Spread    bool      `json:"spread,omitempty"` // more of them fail than at its last bundle
+	Spread    bool      `json:"spread,omitempty"` // other checks fail than at its last bundle
 	Began     time.Time `json:"began"`
 	Recovered time.Time `json:"recovered,omitzero"`
 	Before    []file    `json:"before,omitempty"` // the last daily bundle

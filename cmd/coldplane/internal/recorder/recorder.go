@@ -12,16 +12,18 @@ import (
 )
 
 const (
-	patience   = 2 * time.Minute  // longer than the restart of a static pod
-	catchUp    = time.Minute      // that the others get when one check passes again
-	interval   = 5 * time.Second  // between the checks of something that fails
 	calm       = 25 * time.Second // without a failure, after which something counts as working
+	secondLook = time.Minute      // after the first bundle of a failure, which may have caught a program just as it restarted
 	spreading  = 15 * time.Minute // in which further failures are part of an incident
 	relapse    = time.Hour        // after a recovery, in which the incident may begin again
 	retry      = 10 * time.Minute // after a collection that failed
 	refresh    = 24 * time.Hour   // the age at which the healthy bundle is replaced
 	maxBundles = 8                // of an incident: its first and its latest
 )
+
+// afterRecovery are the times at which the bundle of a recovery is taken, each in the place of the last.
+// An analysis counts a crash loop as over only after 5 minutes, and an OOM kill after 20.
+var afterRecovery = []time.Duration{calm, 6 * time.Minute, 21 * time.Minute}
 
 var errBudget = errors.New("no further bundle is collected, because the folder exceeds --keep-bytes")
 
@@ -89,61 +91,9 @@ func (r Recorder) Run(ctx context.Context) (found string, err error) {
 	return found, err
 }
 
-func failures(results map[string]error) []string {
-	return slices.DeleteFunc(slices.Sorted(maps.Keys(results)), func(name string) bool { return results[name] == nil })
-}
-
 // known reports a check whose failure is part of an incident that goes on.
 func (r Recorder) known(check string) bool {
 	return slices.ContainsFunc(r.Incidents, func(in *Incident) bool { return in.failing() && slices.Contains(in.Checks, check) })
-}
-
-// A suspect is a check that has failed, but not yet for long.
-type suspect struct {
-	deadline, lastFailed time.Time
-}
-
-// An overdue error is about something that has been missing for some time already.
-type overdue interface {
-	error
-	Age() time.Duration
-}
-
-// watch returns the last results, and whether a new failure has lasted. A crash loop passes now and then, but not for long.
-func (r Recorder) watch(ctx context.Context) (results map[string]error, lasting bool, err error) {
-	suspects, returned := map[string]*suspect{}, map[string]bool{}
-	var progress time.Time
-	for {
-		now := r.Now()
-		if results, err = r.Health(ctx); err != nil {
-			return nil, false, err
-		}
-		for name, s := range suspects {
-			if results[name] == nil && !returned[name] {
-				returned[name], progress = true, now
-			}
-			if results[name] == nil && apart(now, s.lastFailed) >= calm {
-				delete(suspects, name)
-			}
-		}
-		for _, name := range slices.DeleteFunc(failures(results), r.known) {
-			if suspects[name] == nil {
-				wait := patience
-				if late, ok := errors.AsType[overdue](results[name]); ok {
-					wait = max(wait-late.Age(), catchUp)
-				}
-				suspects[name] = &suspect{deadline: now.Add(wait)}
-			}
-			suspects[name].lastFailed = now
-			lasting = lasting || !now.Before(suspects[name].deadline) && apart(now, progress) >= catchUp
-		}
-		if lasting || len(suspects) == 0 {
-			return results, lasting, nil
-		}
-		if err := r.Sleep(ctx, interval); err != nil {
-			return nil, false, err
-		}
-	}
 }
 
 // extend adds failures to the latest incident, if they belong to it.
@@ -156,6 +106,7 @@ func (r Recorder) extend(checks []string, now time.Time) bool {
 		in.Checks = append(in.Checks, checks...)
 		in.Spread = true
 	case !in.failing() && !in.ended(now):
+		in.Spread = slices.ContainsFunc(checks, func(name string) bool { return !slices.Contains(in.Checks, name) })
 		in.Checks, in.Began, in.Recovered = checks, now, time.Time{}
 	default:
 		return false
@@ -172,10 +123,17 @@ func (r Recorder) begin(ctx context.Context, checks []string) error {
 
 // due returns the state of which an incident lacks a bundle, or "". One that keeps flapping gets few.
 func (in *Incident) due(now time.Time) State {
-	switch last := in.last(); {
-	case in.failing() && (last.State != Failing || in.Spread) && (in.Taken < 2*maxBundles || apart(now, last.Time) >= relapse):
+	last := in.last()
+	since := slices.IndexFunc(in.Bundles, func(x file) bool { return !x.Time.Before(in.Began) })
+	seenOnce := since == len(in.Bundles)-1 && apart(now, last.Time) >= secondLook
+	switch {
+	case in.failing() && (last.State != Failing || in.Spread || seenOnce) && (in.Taken < 2*maxBundles || apart(now, last.Time) >= relapse):
 		return Failing
 	case !in.failing() && last.State == Failing && apart(now, in.Recovered) >= calm:
+		return Recovered
+	case !in.failing() && !in.ended(now) && last.Time.After(in.Recovered) && slices.ContainsFunc(afterRecovery, func(d time.Duration) bool {
+		return last.Time.Sub(in.Recovered) < d && d <= now.Sub(in.Recovered)
+	}):
 		return Recovered
 	}
 	return ""
@@ -183,6 +141,10 @@ func (in *Incident) due(now time.Time) State {
 
 // add returns the bundles that give way to a new one.
 func (in *Incident) add(x file) (dropped []file) {
+	if last := in.last(); x.State == Recovered && last.State == Recovered {
+		in.Bundles[len(in.Bundles)-1] = x
+		return []file{last}
+	}
 	in.Taken++
 	if in.Bundles, in.Spread = append(in.Bundles, x), false; len(in.Bundles) > maxBundles {
 		const first = maxBundles / 2
@@ -196,7 +158,8 @@ func (r Recorder) takeWhatIsDue(ctx context.Context) error {
 	now := r.Now()
 	for _, in := range slices.Backward(r.Incidents) {
 		if state := in.due(now); state != "" {
-			return r.take(ctx, state, len(in.Bundles) == 1, in.add)
+			recovered := func(x file) bool { return x.State == Recovered }
+			return r.take(ctx, state, state == Recovered && !slices.ContainsFunc(in.Bundles, recovered), in.add)
 		}
 	}
 	recent := func(x file) bool { return apart(now, x.Time) < refresh && r.size([]file{x}) > 0 }

@@ -83,13 +83,17 @@ func TestBundlesThatAreKept(t *testing.T) {
 		"healthy": {func(float64) string { return "" }, 50, "3T00.00-healthy"},
 		"restart": {func(m float64) string { return when(m >= 10 && m < 11.8, "etcd") + when(m >= 10 && m < 12.5, "api") }, 1, "1T00.00-healthy"},
 		"repaired": {func(m float64) string { return when(m >= 10 && m < 13, "api") }, 26,
-			"1T00.00-healthy 1T00.12-failing 1T00.13-recovered 2T00.13-healthy"},
-		"lasting":    {func(m float64) string { return when(m >= 10, "api") }, 50, "1T00.00-healthy 1T00.12-failing 3T00.12-failing"},
+			"1T00.00-healthy 1T00.12-failing 1T00.34-recovered 2T00.34-healthy"},
+		"a client flaps meanwhile": {func(m float64) string { return when(m >= 10, "etcd") + when(m >= 10 && m < 11.9, "api") }, 1,
+			"1T00.00-healthy 1T00.12-failing 1T00.13-failing"},
+		"another fault follows at once": {func(m float64) string { return when(m >= 10 && m < 13, "api") + when(m >= 13.2, "etcd") }, 1,
+			"1T00.00-healthy 1T00.12-failing 1T00.15-failing 1T00.16-failing"},
+		"lasting":    {func(m float64) string { return when(m >= 10, "api") }, 50, "1T00.00-healthy 1T00.12-failing 1T00.13-failing 3T00.13-failing"},
 		"crash loop": {func(m float64) string { return when(m >= 10 && int(m*6)%4 != 2, "api") }, 2, "1T00.00-healthy 1T00.12-failing"},
-		"beside an old fault": {func(m float64) string { return "api" + when(m >= 30 && m < 40, "etcd") }, 1,
-			"1T00.02-failing 1T00.32-failing 1T00.40-recovered"},
+		"beside an old fault": {func(m float64) string { return "api" + when(m >= 30 && m < 40, "etcd") }, 2,
+			"1T00.02-failing 1T00.03-failing 1T00.32-failing 1T00.33-failing 1T01.01-recovered"},
 		"days after an old fault": {func(m float64) string { return "api" + when(m >= 3000 && m < 3010, "etcd") }, 51,
-			"1T00.02-failing 3T00.02-failing 3T02.02-failing 3T02.10-recovered"},
+			"1T00.02-failing 1T00.03-failing 3T00.03-failing 3T02.02-failing 3T02.03-failing 3T02.31-recovered"},
 	} {
 		if got := newMachine(t, c.fails).after(c.hours * time.Hour); got != c.want {
 			t.Errorf("%s: got %s, want %s", name, got, c.want)
@@ -109,11 +113,12 @@ func TestFlappingKeepsTheFirstBundle(t *testing.T) {
 
 func TestBudgetDeletesOnlyItsOldestEndedIncident(t *testing.T) {
 	m := newMachine(t, func(m float64) string { return "api" + when(int(m)%120 >= 110, "etcd") })
-	m.budget = 500
+	m.budget = 800
 	if err := os.WriteFile(filepath.Join(m.dir, "coldplane-0-failing"), make([]byte, 9000), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if got := m.after(7 * time.Hour); got != "0-failing 1T00.02-failing 1T03.52-failing 1T04.00-recovered 1T05.52-failing 1T06.00-recovered" {
+	if got := m.after(7 * time.Hour); got != "0-failing 1T00.02-failing 1T00.03-failing "+
+		"1T03.52-failing 1T03.53-failing 1T04.21-recovered 1T05.52-failing 1T05.53-failing 1T06.21-recovered" {
 		t.Error(got)
 	}
 }
@@ -125,7 +130,7 @@ func TestFailedCollectionIsRetriedSlowly(t *testing.T) {
 		t.Errorf("%d tries left %s", m.collected, got)
 	}
 	m.broken = nil
-	if got := m.after(2 * time.Hour); !strings.HasSuffix(got, "-failing") || len(strings.Fields(got)) != 1 {
+	if got := m.after(2 * time.Hour); strings.Contains(got, "partial") || strings.Count(got, "-failing") != 2 {
 		t.Error(got)
 	}
 }

@@ -14,6 +14,8 @@
 "%s was restarted.": "%s이(가) 재시작되었습니다."
 "The etcd database reached its quota, and etcd raised a NOSPACE alarm.": "etcd 데이터베이스가 쿼터에 도달해 NOSPACE 알람이 발생했습니다."
 "The alarm was disarmed.": "알람이 해제되었습니다."
+"%s lost power or crashed, and booted again.": "%s의 전원이 끊기거나 시스템이 중단된 뒤 다시 부팅되었습니다."
+"its machine had stopped": "머신이 멈춘 상태였음"
 "it had exited": "종료된 상태였음"
 "it had not started since the boot": "부팅 뒤 시작되지 않았음"
 "it kept exiting": "계속 종료됨"

@@ -16,6 +16,7 @@
 "Assigned to %s: %s.": "%s의 파일로 분류함: %s."
 "No later bundle shows that this has ended since %s: %s": "%s 이후 다음 문제가 끝났음을 보여 주는 번들이 없습니다: %s"
 "Collect all nodes again, with all sources, and analyze the bundles together.": "모든 노드에서 모든 소스를 다시 수집하고 번들을 함께 분석하십시오."
+"As of the bundle of %s: %s": "%s의 번들 기준: %s"
 "The control plane had a fault.": "컨트롤 플레인에 결함이 있었습니다."
 "The plan would change etcd's data, and it is not certain which input shows the present state. Leave out the other inputs of that node.": "이 계획은 etcd의 데이터를 변경하는데 어느 입력이 현재 상태인지 확실하지 않습니다. 해당 노드의 다른 입력은 제외하십시오."
 "The node now has a new cluster, without the data that its older bundle shows. The UID of the kube-system namespace has changed.": "노드에 이전 번들의 데이터가 없는 새 클러스터가 있습니다. kube-system 네임스페이스의 UID가 바뀌었습니다."
