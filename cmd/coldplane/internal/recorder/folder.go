@@ -36,7 +36,8 @@ type Incident struct {
 	Spread    bool      `json:"spread,omitempty"` // other checks fail than at its last bundle
 	Began     time.Time `json:"began"`
 	Recovered time.Time `json:"recovered,omitzero"`
-	Before    []file    `json:"before,omitempty"` // the last daily bundle
+	Unchecked time.Time `json:"unchecked,omitzero"` // since when no check fails, and one has no result
+	Before    []file    `json:"before,omitempty"`   // the last daily bundle
 	Bundles   []file    `json:"bundles"`
 	Taken     int       `json:"taken"` // bundles after the first, including the deleted ones
 }

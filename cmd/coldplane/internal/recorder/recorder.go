@@ -57,6 +57,23 @@ func (in *Incident) ended(now time.Time) bool {
 	return !in.failing() && apart(now, in.Recovered) > relapse
 }
 
+// observe ends an incident whose checks pass, and reports whether it changed. A check without a result has not passed:
+// a lost manifest takes its check with it. It is given up after an hour, because a component can be removed for good.
+func (in *Incident) observe(results map[string]error, now time.Time) (changed bool) {
+	before := in.Unchecked
+	switch {
+	case slices.ContainsFunc(in.Checks, func(name string) bool { return results[name] != nil }):
+		in.Unchecked = time.Time{}
+	case !slices.ContainsFunc(in.Checks, func(name string) bool { _, made := results[name]; return !made }):
+		in.Unchecked, in.Recovered = time.Time{}, now
+	case before.IsZero():
+		in.Unchecked = now
+	case apart(now, before) > relapse:
+		in.Unchecked, in.Recovered = time.Time{}, now
+	}
+	return !in.failing() || !in.Unchecked.Equal(before)
+}
+
 // Run checks the node once, or for as long as it takes to tell a failure from a restart. It says what it found.
 func (r Recorder) Run(ctx context.Context) (found string, err error) {
 	results, lasting, err := r.watch(ctx)
@@ -70,8 +87,8 @@ func (r Recorder) Run(ctx context.Context) (found string, err error) {
 	}
 	changed := false
 	for _, in := range r.Incidents {
-		if in.failing() && !slices.ContainsFunc(in.Checks, func(name string) bool { return results[name] != nil }) {
-			in.Recovered, changed = now, true
+		if in.failing() && in.observe(results, now) {
+			changed = true
 		}
 	}
 	if lasting {

@@ -15,7 +15,7 @@ type machine struct {
 	*testing.T
 	dir       string
 	now       time.Duration
-	fails     func(minute float64) string // the checks that fail, with spaces between them
+	fails     func(minute float64) string // the checks that fail, with spaces between them; "-etcd" has no result
 	budget    int64
 	broken    error // of every collection
 	collected int
@@ -39,7 +39,11 @@ func (m *machine) Sleep(_ context.Context, d time.Duration) error {
 func (m *machine) Health(context.Context) (map[string]error, error) {
 	results := map[string]error{"api": nil, "etcd": nil}
 	for name := range strings.FieldsSeq(m.fails(m.now.Minutes())) {
-		results[name] = errors.New("refused")
+		if gone, ok := strings.CutPrefix(name, "-"); ok {
+			delete(results, gone)
+		} else {
+			results[name] = errors.New("refused")
+		}
 	}
 	return results, nil
 }
@@ -88,6 +92,10 @@ func TestBundlesThatAreKept(t *testing.T) {
 			"1T00.00-healthy 1T00.12-failing 1T00.13-failing"},
 		"another fault follows at once": {func(m float64) string { return when(m >= 10 && m < 13, "api") + when(m >= 13.2, "etcd") }, 1,
 			"1T00.00-healthy 1T00.12-failing 1T00.15-failing 1T00.16-failing"},
+		"a check is lost until the repair": {func(m float64) string { return when(m >= 10 && m < 13, "etcd") + when(m >= 13 && m < 55, "-etcd") }, 1,
+			"1T00.00-healthy 1T00.12-failing 1T00.13-failing 1T00.55-recovered"},
+		"a check is lost for good": {func(m float64) string { return when(m >= 10 && m < 13, "etcd") + when(m >= 13, "-etcd") }, 2,
+			"1T00.00-healthy 1T00.12-failing 1T00.13-failing 1T01.34-recovered"},
 		"lasting":    {func(m float64) string { return when(m >= 10, "api") }, 50, "1T00.00-healthy 1T00.12-failing 1T00.13-failing 3T00.13-failing"},
 		"crash loop": {func(m float64) string { return when(m >= 10 && int(m*6)%4 != 2, "api") }, 2, "1T00.00-healthy 1T00.12-failing"},
 		"beside an old fault": {func(m float64) string { return "api" + when(m >= 30 && m < 40, "etcd") }, 2,
