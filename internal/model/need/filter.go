@@ -139,6 +139,9 @@ func (a attempt) onlyFilterLeft(rule *netfilter.Stop) bool {
 		return false
 	}
 	if !a.local() {
+		if rule == nil && a.refusedSinceItAnswered() { // it may have been restarted between the collections
+			return false
+		}
 		rebooted := !f.Measured() && a.at.health.Booted.After(f.First)
 		return a.socket >= 0 && !rebooted
 	}
@@ -148,6 +151,12 @@ func (a attempt) onlyFilterLeft(rule *netfilter.Stop) bool {
 		return ruleFits || notCollected
 	}
 	return !a.fate.Passes()
+}
+
+// refusedSinceItAnswered reports a probe that was refused after the provider's own node had last connected to it.
+func (a attempt) refusedSinceItAnswered() bool {
+	own := a.at.probed(a.Target)
+	return a.symptom == netfilter.Refused && own != nil && a.Failure.Measured() && a.Failure.Last.After(own.Rungs[0].At)
 }
 
 // listenedAllAlong reports that the process which has the port was past its start when the attempt failed.
