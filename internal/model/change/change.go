@@ -68,10 +68,10 @@ type Change struct {
 	Source    string               // as in report.Event
 	Ref       bundle.Ref
 
-	text      msg.Text // says all of it, if set
-	request   msg.Text // the audit log's account of it
-	boot      msg.Text // says what a boot followed
-	startedAt int64    // the revision after a restore, if it is known
+	text      msg.Text      // says all of it, if set
+	request   msg.Text      // the audit log's account of it
+	after     report.Reason // of a boot: the event that shows how the machine went down
+	startedAt int64         // the revision after a restore, if it is known
 }
 
 // HasEarlierVersion reports whether a field differs from what the file is known to have had before.

@@ -13,7 +13,6 @@ import (
 	"coldplane/internal/model/event"
 	"coldplane/internal/model/health"
 	"coldplane/internal/text/lazyregexp"
-	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 
@@ -31,7 +30,7 @@ func boots(c *analyze.Ctx, times Times) (out []Change) {
 	if l, err := logs.OnNode.Get(c); err == nil {
 		var last logs.At
 		for i, at := range l.Events(signature.Kernel, event.Booted) {
-			x := Change{Time: at.Time, Source: "kernel", Ref: at.Ref(), boot: howBooted(l, last.Time, at.Time)}
+			x := Change{Time: at.Time, Source: "kernel", Ref: at.Ref(), after: lastEnd(l, last.Time, at.Time)}
 			if i > 0 {
 				x.Fields = versionField("kernel", last.Value("kernel"), at.Value("kernel"))
 			}
@@ -48,24 +47,22 @@ func boots(c *analyze.Ctx, times Times) (out []Change) {
 	return out
 }
 
-// howBooted tells a power cut from a shutdown. It is "" if the logs show neither.
-func howBooted(l *logs.Node, previous, boot time.Time) msg.Text {
+// lastEnd tells a power cut from a shutdown, by the event that shows it. It is "" if the logs show neither.
+func lastEnd(l *logs.Node, previous, boot time.Time) report.Reason {
 	between := func(what report.Reason, from, to time.Time) bool {
 		return slices.ContainsFunc(l.Events(signature.Systemd, what), func(at logs.At) bool { return !at.Time.Before(from) && !at.Time.After(to) })
 	}
 	switch {
 	case between(event.ShutDown, previous, boot):
-		return msg.Text("machine booted after a shutdown")
+		return event.ShutDown
 	case between(event.UncleanShutdown, boot, boot.Add(sameBoot)):
-		return afterPowerCut
+		return event.UncleanShutdown
 	}
 	return ""
 }
 
-var afterPowerCut = msg.Text("machine booted after a power cut or crash")
-
 // AfterPowerCut reports a boot that followed no shutdown.
-func (c Change) AfterPowerCut() bool { return c.boot == afterPowerCut }
+func (c Change) AfterPowerCut() bool { return c.after == event.UncleanShutdown }
 
 func versionField(name, from, to string) []report.ChangedField {
 	if from == "" || to == "" || from == to {

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"coldplane/analyze/kubeadm/render"
+	"coldplane/internal/model/event"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
@@ -61,7 +62,13 @@ func (c *Change) what() msg.Text {
 		}
 		return msg.Text("etcd restored from a snapshot")
 	case Boot:
-		return cmp.Or(c.boot, msg.Text("machine booted"))
+		switch c.after {
+		case event.ShutDown:
+			return msg.Text("machine booted after a shutdown")
+		case event.UncleanShutdown:
+			return msg.Text("machine booted after a power cut or crash")
+		}
+		return msg.Text("machine booted")
 	case Version:
 		return msg.Sprintf("%s started", c.Component)
 	case Manifest:

@@ -46,8 +46,7 @@ func (e *evidence) leader(function string, api Status) Status {
 	name := s.Component()
 	if all := e.instances(name); len(all.broken) >= e.controlPlaneNodes() && all.up+all.unknown == 0 && !all.mayBeRestarting() {
 		if !all.since.IsZero() && health.BackingOff(e.health(), name, all.since, all.end) {
-			s.Waiting, s.Text = true, waitsForRestart(name)
-			return s
+			return e.awaitingRestart(s)
 		}
 		s.State, s.Evidence, s.Text = report.FunctionFailing, all.broken, msg.Sprintf("%s is not running on any node", name)
 		return s
@@ -65,9 +64,7 @@ func (e *evidence) leader(function string, api Status) Status {
 			s.State, s.Time, s.Text = report.FunctionWorking, renewed, msg.Sprintf("%s renews its lease", name)
 		}
 	case health.BackingOff(e.health(), name, renewed, now):
-		if !slices.ContainsFunc(e.nodes, func(n node) bool { return n.health.Of(component.APIServer).UpUntilOff() }) {
-			s.Waiting, s.Text = true, waitsForRestart(name)
-		}
+		return e.awaitingRestart(s)
 	case apiSeen: // old stored state alone says nothing of the present
 		s.State, s.Time, s.Text = report.FunctionFailing, renewed, msg.Sprintf("%s has had no leader since %s", name, bundle.FormatTime(renewed))
 		s.Evidence = []analyze.Evidence{{Ref: lease.Ref, Excerpt: "renewTime " + bundle.FormatTime(renewed)}}
@@ -75,8 +72,12 @@ func (e *evidence) leader(function string, api Status) Status {
 	return s
 }
 
-func waitsForRestart(c report.ComponentName) msg.Text {
-	return msg.Sprintf("%s has no leader yet, but the API server has just returned", c)
+// awaitingRestart marks a leader that the kubelet is about to start again. On a machine that is off, nothing starts.
+func (e *evidence) awaitingRestart(s Status) Status {
+	if !slices.ContainsFunc(e.nodes, func(n node) bool { return n.health.Of(component.APIServer).UpUntilOff() }) {
+		s.Waiting, s.Text = true, msg.Sprintf("%s has no leader yet, but the API server has just returned", s.Component())
+	}
+	return s
 }
 
 // controlPlaneNodes counts them, with those that are not in the evidence: one of these may lead.
