@@ -31,7 +31,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Title: "Node status does not match the processes running on the node",
 		Why: "NotReady means that the kubelet is not reporting, not that the node is down. etcd and the API server may still be running, so removing the node's etcd " +
 			"member would remove a healthy voting member. A node that is Ready with nothing running has a stale status.",
-		Fix:   "Start the kubelet and the container runtime. Do not remove the etcd member of a node on which etcd is running.",
+		Fix:   "Start the kubelet and the container runtime if they are stopped. If they run, wait a minute and then read the kubelet's log. Do not remove the etcd member of a node on which etcd is running.",
 		Links: []string{"https://kubernetes.io/docs/concepts/architecture/nodes/#condition"},
 		Since: "v0.1",
 	},

@@ -25,7 +25,7 @@ HAV201:
 HAV202:
   title: {of: "5e787437", text: "노드 상태와 그 위의 프로세스가 서로 어긋남"}
   why: {of: "28751b78", text: "NotReady는 kubelet이 보고하지 않는다는 뜻이지 노드가 죽었다는 뜻이 아닙니다. etcd와 API 서버는 계속 돌고 있을 수 있습니다. 그런 노드의 멤버를 제거하면 살아 있는 표 하나를 없애는 것입니다. 반대로 Ready인데 아무것도 돌지 않는다면, 아무도 갱신하지 않는 상태입니다."}
-  fix: {of: "7efc22b1", text: "kubelet과 런타임을 시작하십시오. etcd가 돌고 있는 노드의 etcd 멤버는 제거하지 마십시오."}
+  fix: {of: "b1ad3e16", text: "kubelet과 런타임이 멈춰 있으면 시작하십시오. 실행 중이면 1분 기다린 뒤 kubelet 로그를 확인하십시오. etcd가 돌고 있는 노드의 etcd 멤버는 제거하지 마십시오."}
 HAV301:
   title: {of: "a24eb1d5", text: "리더인 controller-manager나 scheduler가 없음"}
   why: {of: "3772c314", text: "리더인 scheduler가 없으면 새 pod는 아무 말 없이 Pending에 머뭅니다. PodScheduled 조건도 이벤트도 없습니다. 리더인 controller-manager가 없으면 아무것도 대체되지 않고, 어떤 노드도 NotReady가 되지 않으며, 토큰도 만들어지지 않습니다. 들어갈 곳이 없는 pod는 다른 경우로, scheduler가 이벤트로 알려 줍니다."}
