@@ -84,6 +84,21 @@ func TestRenewalThatLeftACertificateOut(t *testing.T) {
 	}
 }
 
+func TestExpiredAdminConfAloneRestartsNothing(t *testing.T) {
+	s := newScene(t, "single")
+	s.base(s.now)
+	s.files["all!pki"] = fmt.Appendf(nil, "admin.conf to=%s\n", s.now.Add(-time.Hour).Format(time.RFC3339))
+	r := s.report("")
+	wantPlan(t, r, "PKI101", "renew-certificates", true)
+	var commands string
+	for _, step := range r.Recovery.Steps {
+		commands += step.Command + "\n"
+	}
+	if !strings.Contains(commands, "phase kubeconfig admin") || !strings.Contains(commands, ".kube/config") || strings.Contains(commands, "stop_containers running") {
+		t.Error(commands)
+	}
+}
+
 func TestWorkerLeftCordoned(t *testing.T) {
 	for name, c := range map[string]struct{ earlier, ready, want string }{
 		"after an upgrade": {"v1.36.3", "True", "The upgrade to 1.37.2 was not finished: No Node takes new pods"},

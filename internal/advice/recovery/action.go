@@ -81,6 +81,8 @@ type (
 		node  *node
 		file  string
 		names []string // to add
+		// expired says that the old file was sound, so that users may have copies of it.
+		expired bool
 	}
 	reissueKubelet struct{ node *node }
 	// bootstrapKubelet is reissueKubelet for a node without the CA's key.

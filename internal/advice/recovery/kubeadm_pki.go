@@ -53,8 +53,7 @@ func (s kubeadmScript) renderCredentials(a action) bool {
 			commands = append(commands, runbook.Guard(certs+" check-expiration --config "+config+" | grep '<invalid>'", "no certificate of kubeadm has expired here"))
 		}
 		return s.add(a.node, msg.Text("Back up and renew the certificates, and update each ~/.kube/config that equals the old admin.conf. Replace other copies yourself."),
-			prints(lacks(certs+" check-expiration --config "+config, "<invalid>")+" && echo valid", "valid"), append(commands, certs+" renew all --config "+config,
-				`for f in {/root,/home/*}/.kube/config; do ! cmp -s "$f" `+s.kept(adminConf)+` || cat `+adminConf+` > "$f"; done`)...)
+			prints(lacks(certs+" check-expiration --config "+config, "<invalid>")+" && echo valid", "valid"), append(commands, certs+" renew all --config "+config, s.updateAdminCopies())...)
 	case bootstrapKubelet:
 		return s.bootstrapKubelet(a)
 	case reissue:
@@ -81,6 +80,11 @@ func (s kubeadmScript) saveCredentials(n *node, options string) (config string, 
 	return config, commands
 }
 
+// updateAdminCopies replaces the users' kubeconfigs that equal the admin.conf which saveCredentials has kept.
+func (s kubeadmScript) updateAdminCopies() string {
+	return `for f in {/root,/home/*}/.kube/config; do ! cmp -s "$f" ` + s.kept(adminConf) + ` || cat ` + adminConf + ` > "$f"; done`
+}
+
 func (s kubeadmScript) reissue(a reissue) bool {
 	x := issuedFiles[a.file]
 	config, commands := s.saveCredentials(a.node, configEdit{names: a.names}.options())
@@ -91,7 +95,11 @@ func (s kubeadmScript) reissue(a reissue) bool {
 		commands = append(commands, "kubeadm init phase "+x.phase+" --config "+config+" --kubeconfig-dir "+s.kept("new"),
 			s.clear(a.node, a.file), "cp "+s.kept("new")+"/"+path.Base(a.file)+" "+kubeDir)
 	}
-	return s.add(a.node, msg.Sprintf("Back up the credentials and issue a new %s.", strings.TrimPrefix(a.file, kubeDir)),
+	text := msg.Sprintf("Back up the credentials and issue a new %s.", strings.TrimPrefix(a.file, kubeDir))
+	if a.file == adminConf && a.expired {
+		text, commands = msg.Sentences(text, msg.Text("Update each ~/.kube/config that equals the old one.")), append(commands, s.updateAdminCopies())
+	}
+	return s.add(a.node, text,
 		prints("find -H "+a.file+" -maxdepth 0 -type f -newer "+config, a.file), commands...)
 }
 

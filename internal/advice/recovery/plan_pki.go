@@ -48,6 +48,11 @@ func ofKubelet(f *report.Finding) bool {
 	return f.Args.Path == kubeDir+"kubelet.conf" || strings.HasPrefix(f.Args.Path, kubeletPKI+"/kubelet-client") || f.Reason == reason.KubeletCredentialBroken
 }
 
+// loadedByComponent reports a finding about a credential of the kubelet, etcd or the control plane.
+func loadedByComponent(f *report.Finding) bool {
+	return ofKubelet(f) || issuedFiles[issuedName(f.Args.Path)].user != ""
+}
+
 // renewCertificates renews on all nodes before it restarts any, because etcd has no quorum until
 // most members have a valid certificate.
 func renewCertificates(c *cluster, root *report.Finding) *plan {
@@ -75,6 +80,9 @@ func renewCertificates(c *cluster, root *report.Finding) *plan {
 	}
 	if len(due) == 0 {
 		return nil
+	}
+	if !slices.ContainsFunc(p.fixes, loadedByComponent) { // such as admin.conf alone, which is no reason to restart etcd
+		return reissueFilesOf(c, root, p.fixes)
 	}
 	// Certificates that were issued together expire together, also on nodes that were not collected.
 	nodes := slices.DeleteFunc(c.controlPlanes(), func(n *node) bool { return !due[n] && n.files != nil })
@@ -115,9 +123,13 @@ func reissueFiles(c *cluster, root *report.Finding) *plan {
 	if n := c.where(root); n != nil && n.pasted {
 		return addPastedSAN(c, n, root)
 	}
+	return reissueFilesOf(c, root, c.findings(badFile...))
+}
+
+func reissueFilesOf(c *cluster, root *report.Finding, findings []*report.Finding) *plan {
 	p := &plan{}
 	var files []reissue
-	for _, f := range c.findings(badFile...) {
+	for _, f := range findings {
 		n, file := c.where(f), issuedName(f.Args.Path)
 		if d, _ := f.Defect.(defect.MissingSANs); d.OldService { // the other Services have old addresses too
 			return nil
@@ -134,7 +146,7 @@ func reissueFiles(c *cluster, root *report.Finding) *plan {
 		}
 		i := slices.IndexFunc(files, func(r reissue) bool { return r.node == n && r.file == file })
 		if i < 0 {
-			i, files = len(files), append(files, reissue{node: n, file: file})
+			i, files = len(files), append(files, reissue{node: n, file: file, expired: slices.Contains(expiry, f.Reason)})
 		}
 		if name := f.Args.Address; f.Reason == reason.CertificateNameMismatch && !c.certifies(n, name) {
 			if x.user != component.APIServer || name == "" {

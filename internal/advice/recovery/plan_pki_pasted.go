@@ -61,7 +61,7 @@ func addPastedSAN(c *cluster, n *node, root *report.Finding) *plan {
 	at.files, at.pasted = n.files, true
 	return &plan{title: msg.Sprintf("Issue a new apiserver.crt with %s among its SANs", names[0]),
 		note:    msg.Text("If the client uses a wrong address, correct its kubeconfig instead. Otherwise follow the plan on every control plane node. If the node itself has a new address, sudo coldplane analyze / gives the whole plan."),
-		actions: []action{reissue{at, pkiDir + "apiserver.crt", names}, restart{at, []report.ComponentName{component.APIServer}, nil}, storeConfig{at, configEdit{names: names}}}}
+		actions: []action{reissue{node: at, file: pkiDir + "apiserver.crt", names: names}, restart{at, []report.ComponentName{component.APIServer}, nil}, storeConfig{at, configEdit{names: names}}}}
 }
 
 // notOfKubeadm matches an expiry that a renewal does not end: a wrong clock, or a certificate that is in memory or belongs to others.

@@ -19,6 +19,7 @@ import (
 type probes struct {
 	reads       int                // authenticated reads that succeeded
 	failedReads []analyze.Evidence // and those that did not
+	denied      int                // of these, the ones whose credential was refused
 	// endpoint is the first failure at the address that clients use, at whichever step.
 	endpoint *Status
 	served   bool // a read succeeded there
@@ -50,6 +51,9 @@ func (e *evidence) probes() (out probes) {
 				first = &fromWorker
 			case rung.Step == "get" && failed:
 				out.failedReads = append(out.failedReads, seen)
+				if rung.Denied() {
+					out.denied++
+				}
 			case rung.Step == "get":
 				out.reads, out.served = out.reads+1, out.served || name == "endpoint"
 			case failed && name == "local" && (rung.Step == "tcp" || syserr.Classify(rung.Error).Connection == "timeout"):
@@ -91,6 +95,7 @@ func (e *evidence) api() Status {
 	switch {
 	case tried > 0 && p.reads == 0:
 		s.State, s.Evidence, s.Text = report.FunctionFailing, p.failedReads, msg.Sprintf("0 of %d authenticated reads succeeded", tried)
+		s.denied = p.denied == tried
 	case total > 0 && len(servers.broken) == total && !(p.served && e.controlPlaneNodes() > total): // else one that was not collected answers
 		s.State, s.Evidence, s.Text = report.FunctionFailing, servers.broken, msg.Sprintf("0 of %d API servers running", total)
 	case p.endpoint != nil:

@@ -44,6 +44,8 @@ type Status struct {
 	Time     time.Time    // since when it fails, or when it was seen working; may be zero
 	Node     *bundle.Node // where it fails; nil for the cluster
 	Evidence []analyze.Evidence
+
+	denied bool // every probe was answered, but its credential was refused
 }
 
 // Failing reports whether the function fails.
@@ -77,9 +79,13 @@ var OfCluster = &analyze.Fact[Set]{
 	Compute: func(c *analyze.Ctx) (Set, error) {
 		e := gather(c)
 		api := e.api()
+		controllers := e.leader(report.FunctionControllers, api)
+		if api.denied && controllers.State == report.FunctionWorking { // it renews its Lease through the API
+			api.Partial, api.Text = true, msg.Text("the API serves the controllers, but refuses the administrator's credential")
+		}
 		all := Set{
 			api, e.writes(), e.quorum(),
-			e.leader(report.FunctionControllers, api), e.leader(report.FunctionScheduler, api),
+			controllers, e.leader(report.FunctionScheduler, api),
 			e.kubelets(), {Name: report.FunctionExtensions, State: report.FunctionUnknown, Text: "no webhook or aggregated API is seen to fail"},
 		}
 		if len(e.nodes) > 0 && !slices.ContainsFunc(e.nodes, func(n node) bool { return !n.health.Booting() }) {
