@@ -63,3 +63,12 @@ func TestAnAlarmAfterARestartIsAnotherIncident(t *testing.T) {
 		}
 	}
 }
+
+func TestAMissingRoleBreaksTheClientThatIsDenied(t *testing.T) {
+	f := &report.Finding{Component: "rbac", Evidence: []report.Evidence{{Node: "cp1", Path: "var/log/pods/x/kube-scheduler/0.log"}}}
+	for c, want := range map[report.ComponentName]bool{"kube-scheduler": true, "kubelet": false, "etcd": false} {
+		if got := breaks(f, report.Subject{Node: "cp1", Component: c}); got != want {
+			t.Errorf("%s: %t", c, got)
+		}
+	}
+}

@@ -2,6 +2,7 @@ package state
 
 import (
 	"cmp"
+	"path"
 	"slices"
 	"strings"
 	"time"
@@ -67,12 +68,32 @@ func (p *Present) doubt(f *report.Finding) {
 func (tl *Timeline) paintFindings(all []report.Finding, onset time.Time) {
 	for _, l := range tl.lanes() {
 		for i, f := range all {
-			about := f.Component == l.Component || f.Component == component.Node && l.Component == component.Kubelet ||
-				f.Component == component.EtcdCluster && l.Component == component.Etcd
-			if about && l.Host != nil && f.Node == l.Node && Failing(&f) && !l.At(tl.To).State.Broken() {
+			if l.Host != nil && breaks(&f, l.Subject) && Failing(&f) && !l.At(tl.To).State.Broken() {
 				text := msg.Plain(strings.TrimSuffix(report.Sentence(f.Message), "."))
 				l.endIn(Span{Period: tl.Period, State: report.SpanFailing, Text: text, Evidence: Cited(f.Evidence), Finding: &all[i]}, cmp.Or(f.ObservedAt, &onset).UTC())
 			}
 		}
 	}
+}
+
+// breaks reports that a finding is about the work of a component.
+func breaks(f *report.Finding, s report.Subject) bool {
+	switch f.Component {
+	case component.RBAC: // it breaks the client whose denials it quotes
+		return s.Component != component.APIServer && slices.ContainsFunc(f.Evidence, func(e report.Evidence) bool { return OfStaticPod(e, s) })
+	case component.Node:
+		return f.Node == s.Node && s.Component == component.Kubelet
+	case component.EtcdCluster:
+		return f.Node == s.Node && s.Component == component.Etcd
+	}
+	return f.Node == s.Node && f.Component == s.Component
+}
+
+// OfStaticPod reports evidence from the manifest of a component, or from the logs of its container.
+func OfStaticPod(e report.Evidence, s report.Subject) bool {
+	if e.Node != s.Node || !slices.Contains(component.StaticPods, s.Component) {
+		return false
+	}
+	dir, file := path.Split(e.Path)
+	return file == string(s.Component)+".yaml" || path.Ext(file) == ".log" && path.Base(dir) == string(s.Component)
 }

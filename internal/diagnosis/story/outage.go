@@ -102,7 +102,6 @@ var outages = map[string][2]msg.Text{
 
 // summary is the most vital function that failed for a good part of the incident, or else the component at its origin.
 func summary(o report.Outage) msg.Text {
-	length := func(x report.Impact) time.Duration { return cmp.Or(x.To, &x.From).Sub(x.From) }
 	var longest time.Duration
 	for _, x := range o.Impact {
 		longest = max(longest, length(x))
@@ -118,10 +117,8 @@ func summary(o report.Outage) msg.Text {
 		return msg.Text("Several components were restarted.")
 	}
 	x := impacts[i]
-	if x.Function == "" && o.Cause != nil && slices.ContainsFunc(impacts, func(y report.Impact) bool { return y.Subject == o.Cause.Subject }) {
-		x.Subject = o.Cause.Subject
-	} else if down := slices.IndexFunc(impacts, func(y report.Impact) bool { return y.State == report.SpanDown && length(y) >= longest/2 }); x.Function == "" && down >= 0 {
-		x = impacts[down] // the others wait for it
+	if x.Function == "" {
+		x = origin(o.Cause, impacts, longest, x)
 	}
 	switch words, known := outages[x.Function]; {
 	case known && o.To == nil:
@@ -136,4 +133,24 @@ func summary(o report.Outage) msg.Text {
 		return msg.Sprintf("On %s, %s is not working.", x.Node, component.Called(x.Component))
 	}
 	return msg.Sprintf("On %s, %s was not working.", x.Node, component.Called(x.Component))
+}
+
+// length is zero for an impact that goes on.
+func length(x report.Impact) time.Duration { return cmp.Or(x.To, &x.From).Sub(x.From) }
+
+// origin returns the impact that the others follow from. The cause may be nil.
+func origin(why *report.Cause, all []report.Impact, longest time.Duration, otherwise report.Impact) report.Impact {
+	why = cmp.Or(why, &report.Cause{})
+	if i := slices.IndexFunc(all, func(x report.Impact) bool { return x.Subject == why.Subject }); i >= 0 {
+		return all[i]
+	}
+	for _, e := range why.Evidence { // the fault is in the host or in an object, and has no lane
+		if i := slices.IndexFunc(all, func(x report.Impact) bool { return state.OfStaticPod(e, x.Subject) }); i >= 0 {
+			return all[i]
+		}
+	}
+	if i := slices.IndexFunc(all, func(x report.Impact) bool { return x.State == report.SpanDown && length(x) >= longest/2 }); i >= 0 {
+		return all[i] // the others wait for it
+	}
+	return otherwise
 }
