@@ -44,6 +44,9 @@ func (a *analysis) openFaults() (out []report.Finding) {
 			seen := bundle.FormatTime(*cmp.Or(then.report.StateTime(), &time.Time{}))
 			f.Message = a.engine.Render(msg.Sprintf("No later bundle shows that this has ended since %s: %s", seen, f.Message))
 			f.Severity, f.Confidence, f.Component, f.Reason = report.High, report.Possible, component.Evidence, reason.EvidenceIncomplete
+			if root := then.report.HeadlineFinding(); root != nil && root.ID == f.ID && then.report.Verdict.Claim == report.ClaimRootCause { // only its end is in doubt
+				f.Confidence = report.Probable
+			}
 			f.Args, f.Explains, f.Fix, f.Defect = report.Args{}, []string{}, nil, defect.NotSeenToEnd{}
 			out = append(out, f)
 		}
@@ -55,6 +58,9 @@ func (a *analysis) openFaults() (out []report.Finding) {
 func (a *analysis) settles(f report.Finding, then *analysis) bool {
 	if a.report.Find(f.ID) != nil {
 		return true
+	}
+	if a.report.EndsCutOff(f.Node) { // the fault may be in the part that is lost
+		return false
 	}
 	checked := slices.ContainsFunc(a.report.Results, func(x report.Result) bool {
 		return x.Rule == f.Rule && (x.Subject == f.Node || x.Subject == report.SubjectAll) && x.Outcome != report.Errored && !lacksEvidence(x)

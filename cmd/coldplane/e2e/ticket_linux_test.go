@@ -99,7 +99,11 @@ func TestOutageBesideALaterBundle(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	expectText(t, flatOutput(t, "analyze", both[1], filesOnly), `^HIGH cp1: No later bundle shows that this has ended.*DIR105.*Collect all nodes again`, `Stop etcd|Fix:`)
+	expectText(t, flatOutput(t, "analyze", both[1], filesOnly), `^HIGH cp1: No later bundle shows that this has ended.*DIR105.*Collect all nodes again`, `Stop etcd|Fix:|root cause not found`)
+
+	cutOff, whole := filepath.Join(t.TempDir(), "cp1.tar.zst"), readFile(t, filepath.Join(corpusDir, "untouched-one/cp1.tar.zst"))
+	saveAs(t, cutOff, whole[:len(whole)*9/10])
+	expectText(t, flatOutput(t, "analyze", both[1], cutOff), `^HIGH cp1: No later bundle shows that this has ended`, "")
 }
 
 // collectedAt is a case with another time of day in its header.
