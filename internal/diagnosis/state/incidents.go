@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"coldplane/internal/diagnosis/observe"
 	"coldplane/internal/model/change"
 	"coldplane/internal/model/reason"
 	"coldplane/report"
@@ -135,6 +136,7 @@ func (tl *Timeline) findIncidents(onset time.Time) (out []Incident) {
 		}
 	}
 	for _, p := range joined {
+		p.From = tl.afterHarmlessRestart(p)
 		if in := (Incident{Period: p, Ongoing: !p.To.Before(tl.To)}); in.Ongoing {
 			out = append(out, in)
 		} else {
@@ -142,6 +144,36 @@ func (tl *Timeline) findIncidents(onset time.Time) (out []Incident) {
 		}
 	}
 	return out
+}
+
+// afterHarmlessRestart is the start of an incident without a restart of a service after which all worked until it was stopped again.
+func (tl *Timeline) afterHarmlessRestart(in Period) time.Time {
+	const noticeable = 5 * time.Second // a broken service logs its first errors sooner
+	for _, l := range tl.ComponentLanes("") {
+		i := slices.IndexFunc(l.Processes, func(x Process) bool { return x.Pod == "" && Around(in.From, Instant, Instant).Has(x.Asked) })
+		if i < 0 || i+1 == len(l.Processes) {
+			continue
+		}
+		next := l.Processes[i+1]
+		if next.From.Sub(in.From) > Retry || !in.Has(next.Asked) { // the restart was an outage, or is all that was done
+			continue
+		}
+		if calm := (Period{next.From.Add(Instant), next.Asked}); calm.Length() >= noticeable && tl.calmIn(calm, l) {
+			return next.Asked
+		}
+	}
+	return in.From
+}
+
+// calmIn reports that nothing failed in a period. For a restarted component its errors decide, because its lane
+// joins those that it logs at each start.
+func (tl *Timeline) calmIn(p Period, restarted *Lane) bool {
+	if slices.ContainsFunc(tl.ComponentLanes(""), func(l *Lane) bool { return l != restarted && l.Broken(p) != nil }) {
+		return false
+	}
+	return !slices.ContainsFunc(restarted.Host.Failures, func(f observe.Failure) bool {
+		return f.Vital && (p.Has(f.First) || p.Has(f.Last) || f.Beats > 1 && During(f).Near(p, 0))
+	})
 }
 
 // brokenByEdit reports that a static pod which worked was stopped at a time, for another version that kept exiting.

@@ -133,3 +133,23 @@ func TestAnAPIServerWhoseEtcdKeepsCrashingIsNotUp(t *testing.T) {
 		t.Errorf("the control plane is %s: %s", v.Control, v.Summary)
 	}
 }
+
+func TestAHarmlessRestartDoesNotBeginAnIncident(t *testing.T) {
+	for failsFrom, want := range map[float64]float64{613: 612, 602: 600} {
+		j := runningNode()
+		j.idle(2, 600)
+		for second := 600.0; second < 800; second++ {
+			if second == 600 || second == 612 {
+				j.line(second, "systemd[1]", "Stopping kubelet.service - kubelet: The Kubernetes Node Agent...")
+				j.line(second+0.1, "systemd[1]", "kubelet.service: Deactivated successfully.")
+				j.line(second+0.2, "systemd[1]", "Started kubelet.service - kubelet: The Kubernetes Node Agent.")
+			} else if second >= failsFrom {
+				j.klog(second, "kubelet", "E", `"Failed to ensure lease exists, will retry" err="dial tcp 10.0.0.11:9443: connect: connection refused"`)
+			}
+		}
+		j.idle(810, 5000)
+		if all := j.report(t).Incidents(); len(all) != 1 || all[0].From.Unix() != at(want).Unix() {
+			t.Errorf("with errors from %v: got %+v", failsFrom, all)
+		}
+	}
+}
