@@ -79,6 +79,7 @@ func (t outage) stopped() (none cause.Lead) {
 		return none
 	case x.Pod != "": // the kubelet stops a static pod without a successor only if it has no manifest for it
 		l.Text = msg.Sprintf("The kubelet stopped %s, because its manifest was missing or invalid.", t.Name())
+		l.Acts[0].Text = msg.Sprintf("%s was removed or made invalid.", t.manifest())
 		if known && t.spans(written) { // that is the repair
 			l.Acts = l.Acts[:1]
 		}
@@ -136,7 +137,7 @@ func (t outage) editedPod() (edited state.Sandbox, ok bool) {
 // manifestReplaced holds if another version of a static pod ran for just the time of the outage.
 func (t outage) manifestReplaced() []cause.Lead {
 	edited, ok := t.editedPod()
-	if !ok || t.PodAt(t.To.Add(state.Instant)) == edited.UID {
+	if !ok || t.PodAt(t.To.Add(state.Instant)) == edited.UID || t.mendedElsewhere() {
 		return nil
 	}
 	file := t.manifest()
@@ -154,6 +155,31 @@ func (t outage) manifestReplaced() []cause.Lead {
 		l.Text, l.Evidence = msg.Sentences(l.Text, msg.Sprintf("The kubelet kept restarting it: %s.", probe.Summary())), published(edited.Evidence, probe.Evidence)
 	}
 	return []cause.Lead{l}
+}
+
+// mendedElsewhere reports that another file of the component was changed at the end of the outage. Its manifest
+// may then have been written only to restart it.
+func (t outage) mendedElsewhere() bool {
+	errs := t.lastWords()
+	written, known := t.manifestWritten()
+	for _, e := range t.repairs(errs) {
+		if slices.ContainsFunc(errs, func(f observe.Failure) bool { return slices.Contains(e.Change.Names, f.Path) }) { // its own error names that file
+			return true
+		}
+		if known && e.Component == t.Component && e.Time.Sub(written.Time).Abs() <= state.Shortest { // either may have helped
+			return true
+		}
+	}
+	return false
+}
+
+// rivalRepair returns the write of an edited manifest, if nothing tells whether that or another change ended the outage.
+func (t outage) rivalRepair() []report.Event {
+	written, known := t.manifestWritten()
+	if _, edited := t.editedPod(); !edited || !known || !t.spans(written) || !t.mendedElsewhere() {
+		return nil
+	}
+	return []report.Event{written}
 }
 
 // spans reports a change during the outage that was not its start.
@@ -191,11 +217,12 @@ func (t outage) repairs(errs []observe.Failure) (out []report.Event) {
 // untilRepaired holds if the outage ended with the changes of one moment.
 func (t outage) untilRepaired(r cause.Root) (out []cause.Lead) {
 	var errs []observe.Failure
+	var rival []report.Event
 	who := component.Provides(r.Component)
 	if t.Host != nil {
-		who, errs = t.Name(), append(t.lastWords(), t.lastingErrors()...)
+		who, errs, rival = t.Name(), append(t.lastWords(), t.lastingErrors()...), t.rivalRepair()
 	}
-	all := t.repairs(errs)
+	all := append(t.repairs(errs), rival...)
 	if reason.ClassOf(r.Reason) == reason.Quota || len(errs) > 0 && errs[0].Step == syserr.Storage { // no change of a client makes room
 		all = slices.DeleteFunc(all, func(e report.Event) bool { return e.Component != component.Etcd })
 	}

@@ -8,6 +8,7 @@
 "The kubelet kept restarting it: %s.": "kubelet이 이를 계속 재시작했습니다: %s."
 "The service of %s was stopped.": "%s의 서비스가 중지되었습니다."
 "%s was told to stop.": "%s이(가) 중지 요청을 받았습니다."
+"%s was removed or made invalid.": "%s이(가) 삭제되었거나 유효하지 않게 바뀌었습니다."
 "%s was started.": "%s이(가) 시작되었습니다."
 "The process of %s was told to stop.": "%s의 프로세스가 중지 요청을 받았습니다."
 "The kubelet stopped %s, because its manifest was missing or invalid.": "매니페스트가 없거나 잘못되어 kubelet이 %s을(를) 중지했습니다."
