@@ -28,14 +28,55 @@ func (b *Brief) history(r *report.Report, say *words.Words) {
 			b.Status, b.Lists = append(b.Status, line), append(b.Lists, line)
 		}
 	}
+	b.lostIncidents(r, say)
 }
 
-// lastChange is a sentence, or "".
-func lastChange(o report.Outage, say *words.Words) string {
-	for _, m := range slices.Backward(o.Story) {
-		if m.Part == report.PartChange && m.Time.Sub(o.From) < time.Second {
-			return say.T("The last change before the failure: %s.", strings.TrimSuffix(located(m.Node, report.Sentence(m.Text)), "."))
+// lostIncidents adds a line for each bundle that the timer took during a failure, if it is cut off and no incident has its time.
+func (b *Brief) lostIncidents(r *report.Report, say *words.Words) {
+	const takenFailing = "-failing.tar.zst" // only its name says why it was taken
+	for _, in := range r.Inputs {
+		if !in.CutOff() || !strings.HasSuffix(in.Path, takenFailing) {
+			continue
+		}
+		if at := *in.CollectedAt; !slices.ContainsFunc(r.Incidents(), func(o report.Outage) bool { return o.Overlaps(at, at) }) {
+			line := say.T("Incident at %s: %s", clock(r, say, at, "15:04"), located(in.Node, say.T("A bundle was taken during a failure, but it is cut off and does not show what failed.")))
+			b.Status, b.Lists = append(b.Status, line), append(b.Lists, line)
 		}
 	}
-	return ""
+}
+
+// lastChange is a sentence, or "". A change that the cause cites goes before later ones, and then one on the node of the cause.
+func lastChange(o report.Outage, say *words.Words) string {
+	changes := slices.DeleteFunc(slices.Clone(o.Story), func(m report.Moment) bool { return m.Part != report.PartChange || m.Time.Sub(o.From) >= time.Second })
+	if len(changes) == 0 {
+		return ""
+	}
+	best := len(changes) - 1
+	for i, m := range slices.Backward(changes) {
+		if nearness(o.Cause, m) > nearness(o.Cause, changes[best]) {
+			best = i
+		}
+	}
+	what := strings.TrimSuffix(located(changes[best].Node, report.Sentence(changes[best].Text)), ".")
+	if best < len(changes)-1 {
+		return say.T("The last related change before the failure: %s.", what)
+	}
+	return say.T("The last change before the failure: %s.", what)
+}
+
+// nearness ranks how much a change has to do with a cause, which may be nil.
+func nearness(c *report.Cause, m report.Moment) int {
+	cited := func(e report.Evidence) bool {
+		x := m.Evidence
+		return e.Node == x.Node && e.Path == x.Path && e.Key == x.Key && (x.Line == 0 || x.Line == e.Line)
+	}
+	switch {
+	case c == nil:
+		return 0
+	case m.Evidence != nil && slices.ContainsFunc(c.Evidence, cited):
+		return 2
+	case m.Node == c.Node:
+		return 1
+	}
+	return 0
 }
