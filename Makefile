@@ -24,7 +24,7 @@ build test race lint compat fuzz: export GOGC ?= 400
 
 STATICCHECK := honnef.co/go/tools/cmd/staticcheck@v0.8.2
 
-.PHONY: help build demo test test-slow race lint compat fuzz peers torture bin/lab lab campaign docs untranslated release clean
+.PHONY: help build demo test test-slow race lint compat fuzz peers torture bin/lab lab score campaign docs untranslated release clean
 .PHONY: goflags golden man picture sample size supply vulnerable reproducible test-install tables defaults oracle
 
 .DEFAULT_GOAL := build
@@ -112,6 +112,10 @@ bin/lab: build
 
 lab: bin/lab ## break real clusters and follow the plans (root)
 	bin/lab run $(LAB) --jobs $(JOBS) $(if $(FORM),--form $(FORM))
+
+score: bin/lab ## grade coldplane on the public and the sealed incidents
+	bin/lab score testdata/public
+	bin/lab score testdata/sealed.tar.zst
 
 # SEED=0 takes a random seed, and ARGS are more flags.
 SEED ?= 0

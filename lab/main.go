@@ -20,7 +20,7 @@ func main() {
 		SilenceUsage:  true,
 		SilenceErrors: true,
 	}
-	root.AddCommand(bloatCommand(), fillCommand(), walksCommand(), timerCommand())
+	root.AddCommand(bloatCommand(), fillCommand(), walksCommand(), timerCommand(), scoreCommand())
 	root.AddCommand(runCommand(), campaignCommand(), harmlessCommand(), faultsCommand(), incidentsCommand(), proceduresCommand(), settingsCommand(), slowCommand(),
 		upgradesCommand(), surveyCommand(), kineCommand(), postmortemCommand(), examplesCommand(), programsCommand(), execCommand(), expireCommand(), probeCommand())
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM, syscall.SIGHUP)

@@ -6,6 +6,8 @@ import (
 	"regexp"
 	"testing"
 
+	"coldplane/lab/internal/verdict"
+
 	"coldplane/lab/internal/cluster"
 	"coldplane/lab/internal/series"
 )
@@ -36,17 +38,17 @@ func TestGrades(t *testing.T) {
 	for _, c := range []struct {
 		answers  []answer
 		headline string
-		want     grade
+		want     verdict.Fit
 	}{
-		{[]answer{truth}, "Job ci launcher", right},
-		{[]answer{truth}, "Job ci", incomplete},
-		{[]answer{{"jobs", "ci", ""}}, "Job ci", incomplete},
-		{nil, "Job ci launcher", incomplete},
-		{[]answer{truth, {"jobs", "ci", "kubelet"}}, "Job ci launcher", wrong},
-		{[]answer{truth}, "Job ci mirror", wrong},
+		{[]answer{truth}, "Job ci launcher", verdict.Exact},
+		{[]answer{truth}, "Job ci", verdict.Vague},
+		{[]answer{{"jobs", "ci", ""}}, "Job ci", verdict.Vague},
+		{nil, "Job ci launcher", verdict.Vague},
+		{[]answer{truth, {"jobs", "ci", "kubelet"}}, "Job ci launcher", verdict.Other},
+		{[]answer{truth}, "Job ci mirror", verdict.Other},
 	} {
-		if got := gradeOf(l, kind{resource: jobs}, c.answers, c.headline); got != c.want {
-			t.Errorf("%+v: %s", c, got)
+		if got := fitOf(l, kind{resource: jobs}, c.answers, c.headline); got != c.want {
+			t.Errorf("%+v: %d", c, got)
 		}
 	}
 }

@@ -80,7 +80,7 @@ func (c *Campaign) checkUntouched(ctx context.Context, b *bench) error {
 		return err
 	}
 	r, err := analyze(ctx, c.Coldplane, dir)
-	if err == nil && r.incident() {
+	if err == nil && hasIncident(r) {
 		err = fmt.Errorf("the untouched node has an incident: %s", r.Verdict.Summary)
 	}
 	return err

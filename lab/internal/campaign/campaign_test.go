@@ -1,11 +1,14 @@
 package campaign
 
 import (
+	"fmt"
 	"math/rand/v2"
 	"reflect"
 	"testing"
 
 	"coldplane/lab/internal/help"
+	"coldplane/lab/internal/runner"
+	"coldplane/lab/internal/verdict"
 )
 
 func TestParseHelp(t *testing.T) {
@@ -41,21 +44,21 @@ func TestClassify(t *testing.T) {
 	for _, c := range []struct {
 		name, kind, reason, flag, path, message string
 		outcome                                 Outcome
-		want                                    Class
+		want                                    verdict.Outcome
 	}{
-		{name: "its flag", flag: "key-file", outcome: Refused, want: Named},
-		{name: "its file", path: "/pki/server.key", outcome: Refused, want: Named},
-		{name: "one of a pair", flag: "cert-file", message: "--cert-file=a and --key-file=b are not a key pair.", outcome: Refused, want: Named},
-		{name: "only quoted", flag: "name", message: `etcd exited because of --name=a. It logged "--key-file=b".`, outcome: Refused, want: OtherCause},
-		{name: "a longer flag", message: "etcd exited with --key-file-x", outcome: Refused, want: Unnamed},
-		{name: "another reason", kind: "fault", reason: "DiskFull", outcome: Refused, want: OtherCause},
+		{name: "its flag", flag: "key-file", outcome: Refused, want: verdict.Right},
+		{name: "its file", path: "/pki/server.key", outcome: Refused, want: verdict.Right},
+		{name: "one of a pair", flag: "cert-file", message: "--cert-file=a and --key-file=b are not a key pair.", outcome: Refused, want: verdict.Right},
+		{name: "only quoted", flag: "name", message: `etcd exited because of --name=a. It logged "--key-file=b".`, outcome: Refused, want: verdict.Wrong},
+		{name: "a longer flag", message: "etcd exited with --key-file-x", outcome: Refused, want: verdict.NotFound},
+		{name: "another reason", kind: "fault", reason: "DiskFull", outcome: Refused, want: verdict.Wrong},
 		{name: "it serves", flag: "name", outcome: Served, want: FalseIncident},
 		{name: "it serves with a damaged file", path: "/pki/server.key", outcome: Served, want: Latent},
 	} {
-		f := finding{ID: "f", Component: "etcd", Kind: c.kind, Reason: c.reason, Message: c.message}
-		f.Args.Flag, f.Args.Path = c.flag, c.path
-		r := &report{Findings: []finding{f}}
-		r.Verdict.Incident, r.Verdict.Headline = "ongoing", "f"
+		f := runner.Finding{ID: "f", Component: "etcd", Kind: c.kind, Reason: c.reason, Message: c.message}
+		f.Args = fmt.Appendf(nil, `{"flag": %q, "path": %q}`, c.flag, c.path)
+		r := &runner.Report{Findings: []runner.Finding{f}}
+		r.Verdict.Incident, r.Verdict.Headline, r.Verdict.Claim = "ongoing", "f", "root-cause"
 		if got := classify(trial, c.outcome, r); got != c.want {
 			t.Errorf("%s: %s, want %s", c.name, got, c.want)
 		}

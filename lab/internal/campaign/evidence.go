@@ -6,11 +6,11 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 
-	"coldplane/lab/internal/command"
+	"coldplane/lab/internal/runner"
+	"coldplane/lab/internal/verdict"
 )
 
 // A Result is a trial with what came of it.
@@ -18,8 +18,8 @@ type Result struct {
 	Trial
 	Outcome Outcome
 
-	class    Class // "" unless it was refused or served
-	possible bool  // the headline is only a suspicion
+	class    verdict.Outcome // "" unless it was refused or served
+	possible bool            // the headline is only a suspicion
 	headline string
 	dir      string // has trial.json and, unless class is "", the node's files in root/ and report.json
 }
@@ -45,20 +45,15 @@ func (r *Result) judge(ctx context.Context, coldplane string) error {
 		return err
 	}
 	r.class, r.headline = classify(r.Trial, r.Outcome, rep), rep.Verdict.Summary
-	if f, ok := rep.headline(); ok {
+	if f, ok := rep.Headline(); ok {
 		r.possible, r.headline = f.Confidence == "possible", fmt.Sprintf("%s %s: %s", f.Rule, f.Reason, f.Message)
 	}
 	return nil
 }
 
-// analyze analyzes root/ in dir, and leaves report.json beside it.
-func analyze(ctx context.Context, coldplane, dir string) (*report, error) {
-	out, err := command.Output(exec.CommandContext(ctx, coldplane, "analyze", "--fail-on", "none", "--no-digest", "-o", "json", filepath.Join(dir, "root")))
-	if err != nil {
-		return nil, err
-	}
-	r := &report{}
-	return r, errors.Join(json.Unmarshal([]byte(out), r), os.WriteFile(filepath.Join(dir, "report.json"), []byte(out), 0o644))
+// analyze analyzes root/ in dir, and leaves the reports beside it.
+func analyze(ctx context.Context, coldplane, dir string) (*runner.Report, error) {
+	return runner.AnalyzeInputs(ctx, coldplane, dir, "--no-digest", filepath.Join(dir, "root"))
 }
 
 // Reanalyze judges again the trials that a campaign has left in dir, if their names match only.

@@ -71,18 +71,18 @@ func TestJudge(t *testing.T) {
 	ways, _ := mustLoad(t)
 	dropped := record{Broken: true, Faults: []change{{Way: "dropped", Dependency: "program=etcd port=2379"}}}
 	for _, c := range []struct {
-		text, state string
+		text, claim string
 		want        verdict.Outcome
 	}{
-		{"CRITICAL  A firewall drops packets to\n  127.0.0.1:2379 [NED101]\nControl plane: down", "cause", verdict.Right},
-		{"CRITICAL  A firewall drops packets\nEvidence\n  port 2379", "cause", verdict.Wrong},
-		{"CRITICAL  A firewall drops packets to port 23790", "cause", verdict.Wrong},
-		{"CRITICAL  Nothing listens on port 2379", "cause", verdict.Wrong},
-		{"CRITICAL  etcd quorum is lost", "symptoms", verdict.NotFound},
-		{"OK  No problems found", "healthy", verdict.Missed},
+		{"CRITICAL  A firewall drops packets to\n  127.0.0.1:2379 [NED101]\nControl plane: down", "root-cause", verdict.Right},
+		{"CRITICAL  A firewall drops packets\nEvidence\n  port 2379", "root-cause", verdict.Wrong},
+		{"CRITICAL  A firewall drops packets to port 23790", "root-cause", verdict.Wrong},
+		{"CRITICAL  Nothing listens on port 2379", "root-cause", verdict.Wrong},
+		{"CRITICAL  etcd quorum is lost", "not-found", verdict.NotFound},
+		{"OK  No problems found", "", verdict.Missed},
 	} {
 		r := &runner.Report{Text: c.text}
-		r.Verdict.State, r.Verdict.Incident = c.state, "ongoing"
+		r.Verdict.Claim, r.Verdict.Incident = c.claim, "ongoing"
 		got := judge("", dropped, r, ways)
 		if got.Repair = (&verdict.Repair{}); got.Outcome != c.want || (Results{got}.Check() == nil) != (c.want == verdict.Right) {
 			t.Errorf("%q is %s, want %s", c.text, got.Outcome, c.want)
@@ -91,12 +91,12 @@ func TestJudge(t *testing.T) {
 }
 
 func TestRepairTargets(t *testing.T) {
-	none, repaired, failed := Result{Outcome: verdict.Right}, Result{Outcome: verdict.Right, Repair: &verdict.Repair{}}, Result{Outcome: verdict.Right, Repair: &verdict.Repair{Error: "step 1"}}
+	none, repaired, failed := Result{Grade: verdict.Grade{Outcome: verdict.Right}}, Result{Grade: verdict.Grade{Outcome: verdict.Right}, Repair: &verdict.Repair{}}, Result{Grade: verdict.Grade{Outcome: verdict.Right}, Repair: &verdict.Repair{Error: "step 1"}}
 	for name, c := range map[string]struct {
 		results Results
 		pass    bool
 	}{
-		"half get a plan":   {Results{repaired, none, {Outcome: verdict.Harmless}}, true},
+		"half get a plan":   {Results{repaired, none, {Grade: verdict.Grade{Outcome: verdict.Harmless}}}, true},
 		"a third get one":   {Results{repaired, none, none}, false},
 		"one of them fails": {Results{repaired, repaired, failed}, false},
 	} {
@@ -109,10 +109,10 @@ func TestRepairTargets(t *testing.T) {
 func TestFailedPlansAreToldApart(t *testing.T) {
 	var out strings.Builder
 	Results{
-		{Outcome: verdict.Right, HasPlan: true, Repair: &verdict.Repair{Plan: "a"}},
-		{Outcome: verdict.Right, HasPlan: true, Repair: &verdict.Repair{Plan: "b", Error: "after the plan", FalsePass: true}},
-		{Outcome: verdict.Right, Repair: &verdict.Repair{Plan: "c", Error: "step 2", Lost: []string{"cp1/writes_work"}}},
-		{Outcome: verdict.Harmless, HasPlan: true},
+		{Grade: verdict.Grade{Outcome: verdict.Right}, HasPlan: true, Repair: &verdict.Repair{Plan: "a"}},
+		{Grade: verdict.Grade{Outcome: verdict.Right}, HasPlan: true, Repair: &verdict.Repair{Plan: "b", Error: "after the plan", FalsePass: true}},
+		{Grade: verdict.Grade{Outcome: verdict.Right}, Repair: &verdict.Repair{Plan: "c", Error: "step 2", Lost: []string{"cp1/writes_work"}}},
+		{Grade: verdict.Grade{Outcome: verdict.Harmless}, HasPlan: true},
 	}.printRepairs(&out)
 	for _, want := range []string{"b passed its checks and repaired nothing", "c failed and broke [cp1/writes_work]",
 		"3 plans were run: 1 repaired the cluster, 0 repaired one of two faults, 2 failed; 1 made it worse, 1 passed their checks falsely", "a plan for 2 faults"} {

@@ -22,13 +22,12 @@ type Result struct {
 	Name     string
 	Faults   []change
 	Headline string
-	Outcome  verdict.Outcome
-	Score    verdict.Score
-	Located  bool // the headline names the broken thing, whatever it says of it
-	Named    int  // index of the fault that the headline is right about; -1 for none
-	Logs     logResult
-	HasPlan  bool            // the report that was judged has a plan
-	Repair   *verdict.Repair // what became of the plan when it was collected
+	verdict.Grade
+	Located bool // the headline names the broken thing, whatever it says of it
+	Named   int  // index of the fault that the headline is right about; -1 for none
+	Logs    logResult
+	HasPlan bool            // the report that was judged has a plan
+	Repair  *verdict.Repair // what became of the plan when it was collected
 }
 
 // Judge analyzes the collections of a campaign.
@@ -68,11 +67,8 @@ func judge(name string, r record, report *runner.Report, ways []*Way) Result {
 			}
 		}
 	}
-	result.Outcome = verdict.Of(report, r.Broken, result.Named >= 0)
-	if r.Broken {
-		result.Score = verdict.ScoreOf(report, func(text string) bool {
-			return slices.ContainsFunc(answers, func(a []string) bool { return verdict.Says(text, a...) })
-		})
+	if result.Outcome = verdict.Harmless; r.Broken {
+		result.Grade = verdict.Of(report, verdict.Answered(answers...))
 	}
 	return result
 }
@@ -93,11 +89,17 @@ func (rs Results) String() string {
 	return fmt.Sprintf("%d of %d right, %d not found, %d wrong, %d OK", rs.count(verdict.Right), len(rs)-rs.count(verdict.Harmless), rs.count(verdict.NotFound), rs.count(verdict.Wrong), rs.count(verdict.Missed))
 }
 
+func (rs Results) score() (s verdict.Score) {
+	for _, r := range rs {
+		s.Add(r.Grade)
+	}
+	return s
+}
+
 // Print lists the reports that are not right, and the totals for each way of breaking.
 func (rs Results) Print(w io.Writer) {
-	byWay, located, score := map[string]Results{}, 0, verdict.Score{}
+	byWay, located := map[string]Results{}, 0
 	for _, r := range rs {
-		score.Add(r.Score)
 		byWay[r.Faults[0].Way] = append(byWay[r.Faults[0].Way], r)
 		if r.Outcome != verdict.Harmless && r.Located {
 			located++
@@ -110,18 +112,15 @@ func (rs Results) Print(w io.Writer) {
 		fmt.Fprintf(w, "%-22s %s\n", way, byWay[way])
 	}
 	fmt.Fprintf(w, "%s; %d name the broken thing; %d more faults broke no function\n", rs, located, rs.count(verdict.Harmless))
-	fmt.Fprintln(w, "first screens:", score)
+	fmt.Fprintln(w, "first screens", rs.score())
 	rs.printRepairs(w)
 	rs.printLogs(w)
 }
 
 // Check returns an error unless the results meet the campaign's targets.
 func (rs Results) Check() error {
-	switch counted := len(rs) - rs.count(verdict.Harmless); {
-	case counted == 0:
-		return errors.New("no fault broke a function")
-	case rs.count(verdict.Wrong)+rs.count(verdict.Missed) > 0 || float64(rs.count(verdict.Right)) < minRight*float64(counted):
-		return fmt.Errorf("the target is %.0f %% right, no wrong cause and never OK", 100*minRight)
+	if err := rs.score().Check(minRight); err != nil {
+		return err
 	}
 	return errors.Join(rs.checkRepairs(), rs.checkLogs())
 }

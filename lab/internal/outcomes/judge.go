@@ -45,8 +45,7 @@ type Case struct {
 type Result struct {
 	Case
 	Name, Headline string
-	Outcome        verdict.Outcome
-	Score          verdict.Score
+	verdict.Grade
 }
 
 // Judge analyzes the collection of a case.
@@ -63,12 +62,13 @@ func Judge(ctx context.Context, coldplane, dir string, c Case) (Result, error) {
 
 func judge(name string, c Case, report *runner.Report) Result {
 	r := Result{Case: c, Name: name, Headline: verdict.Headline(report)}
-	answers := func(text string) bool {
-		return slices.ContainsFunc(c.Answers, func(a Answer) bool { return verdict.Says(text, a.Thing...) && verdict.Says(text, a.How) })
+	var answers [][]string
+	for _, a := range c.Answers {
+		answers = append(answers, append([]string{a.How}, a.Thing...))
 	}
-	switch r.Outcome = verdict.Of(report, c.Broken(), answers(r.Headline)); {
+	switch r.Outcome = verdict.Harmless; {
 	case c.Broken():
-		r.Score = verdict.ScoreOf(report, answers)
+		r.Grade = verdict.Of(report, verdict.Answered(answers...))
 	case c.Unsteady:
 		r.Outcome = Unsteady
 	case report.Verdict.Incident == "ongoing":
@@ -106,11 +106,17 @@ func (rs Results) String() string {
 		alarms, alarms+rs.count(verdict.Harmless)-skipped, skipped, rs.count(Unsteady))
 }
 
+func (rs Results) score() (s verdict.Score) {
+	for _, r := range rs {
+		s.Add(r.Grade)
+	}
+	return s
+}
+
 // Print lists the reports that are not right and the plans that failed, and then the totals.
 func (rs Results) Print(w io.Writer) {
-	groups, score := map[string]Results{}, verdict.Score{}
+	groups := map[string]Results{}
 	for _, r := range rs {
-		score.Add(r.Score)
 		groups[r.Group] = append(groups[r.Group], r)
 		if r.Outcome != verdict.Right && r.Outcome != verdict.Harmless {
 			fmt.Fprintf(w, "%s: %s: %s %v\n    %s\n", r.Name, r.Outcome, r.What, r.Failing, r.Headline)
@@ -127,7 +133,7 @@ func (rs Results) Print(w io.Writer) {
 		held.printTotals(w, "held out")
 	}
 	rs.printTotals(w, "all")
-	fmt.Fprintln(w, "first screens:", score)
+	fmt.Fprintln(w, "first screens", rs.score())
 }
 
 func (rs Results) printTotals(w io.Writer, title string) {
@@ -144,8 +150,7 @@ func (rs Results) Check() (err error) {
 	}
 	t, secretsLost := rs.repairs()
 	want(rs.faults() >= minFaults, "at least %d faults that break a function, and there are %d", minFaults, rs.faults())
-	want(float64(rs.count(verdict.Right)) >= minRight*float64(rs.faults()) && rs.count(verdict.Wrong)+rs.count(verdict.Missed) == 0,
-		"%.0f %% right, no wrong cause and never OK", 100*minRight)
+	err = errors.Join(err, rs.score().Check(minRight))
 	want(rs.count(FalseAlarm) == 0, "no false alarm")
 	want(float64(t.Planned-t.Failed) >= minRepaired*float64(t.Planned) && t.Worse+secretsLost == 0,
 		"that %.0f %% of the plans repair the cluster, none makes it worse, and the Secrets stay readable", 100*minRepaired)

@@ -22,20 +22,20 @@ func TestJudge(t *testing.T) {
 	answers := []Answer{{Thing: []string{"etcd", "cp1"}, How: "empty"}, {Thing: []string{"token"}}}
 	for _, c := range []struct {
 		seen                  Observation
-		text, state, incident string
+		text, claim, incident string
 		want                  verdict.Outcome
 	}{
-		{broken, "CRITICAL  etcd on cp1\n  is empty", "cause", "ongoing", verdict.Right},
-		{broken, "CRITICAL  etcd on cp1 is slow", "cause", "ongoing", verdict.Wrong},
-		{broken, "CRITICAL  etcd is empty\nNodes: cp1", "symptoms", "ongoing", verdict.NotFound},
-		{broken, "OK  The token is fine", "healthy", "none", verdict.Missed},
-		{Observation{CommandFailed: true}, "HIGH  The token is unknown", "cause", "ongoing", verdict.Right},
-		{Observation{}, "HIGH  etcd on cp1 is empty", "cause", "ongoing", FalseAlarm},
-		{Observation{}, "OK  No problems found", "healthy", "none", verdict.Harmless},
-		{Observation{Unsteady: true}, "HIGH  etcd is slow", "cause", "ongoing", Unsteady},
+		{broken, "CRITICAL  etcd on cp1\n  is empty", "root-cause", "ongoing", verdict.Right},
+		{broken, "CRITICAL  etcd on cp1 is slow", "root-cause", "ongoing", verdict.Wrong},
+		{broken, "CRITICAL  etcd is empty\nNodes: cp1", "not-found", "ongoing", verdict.NotFound},
+		{broken, "OK  The token is fine", "", "none", verdict.Missed},
+		{Observation{CommandFailed: true}, "HIGH  The token is unknown", "root-cause", "ongoing", verdict.Right},
+		{Observation{}, "HIGH  etcd on cp1 is empty", "root-cause", "ongoing", FalseAlarm},
+		{Observation{}, "OK  No problems found", "", "none", verdict.Harmless},
+		{Observation{Unsteady: true}, "HIGH  etcd is slow", "root-cause", "ongoing", Unsteady},
 	} {
 		r := &runner.Report{Text: c.text}
-		r.Verdict.State, r.Verdict.Incident = c.state, c.incident
+		r.Verdict.Claim, r.Verdict.Incident = c.claim, c.incident
 		if got := judge("", Case{Observation: c.seen, Answers: answers}, r).Outcome; got != c.want {
 			t.Errorf("%q after %+v is %s, want %s", c.text, c.seen, got, c.want)
 		}
@@ -44,7 +44,7 @@ func TestJudge(t *testing.T) {
 
 func TestTargets(t *testing.T) {
 	faults := func(n int, o verdict.Outcome, repair *verdict.Repair) Results {
-		r := Result{Case: Case{Observation: broken}, Outcome: o}
+		r := Result{Case: Case{Observation: broken}, Grade: verdict.Grade{Outcome: o}}
 		r.Repair = repair
 		return slices.Repeat(Results{r}, n)
 	}
@@ -61,7 +61,7 @@ func TestTargets(t *testing.T) {
 		"83 % right":       {slices.Concat(good[:34], faults(7, verdict.NotFound, nil)), false},
 		"a wrong cause":    {slices.Concat(good, faults(1, verdict.Wrong, nil)), false},
 		"an OK":            {slices.Concat(good, faults(1, verdict.Missed, nil)), false},
-		"a false alarm":    {slices.Concat(good, Results{{Outcome: FalseAlarm}}), false},
+		"a false alarm":    {slices.Concat(good, Results{{Grade: verdict.Grade{Outcome: FalseAlarm}}}), false},
 		"90 % repair":      {slices.Concat(good, faults(4, verdict.Right, failed)), true},
 		"88 % repair":      {slices.Concat(good, faults(5, verdict.Right, failed)), false},
 		"one is worse":     {slices.Concat(good, faults(1, verdict.Right, &verdict.Repair{Error: "step 1", Lost: []string{"cp1/healthy"}})), false},
@@ -75,7 +75,7 @@ func TestTargets(t *testing.T) {
 
 func TestHeldOutIsPrintedApart(t *testing.T) {
 	var out strings.Builder
-	Results{{Case: Case{Observation: broken}, Outcome: verdict.Right}, {Case: Case{Observation: broken, HeldOut: true}, Outcome: verdict.NotFound}}.Print(&out)
+	Results{{Case: Case{Observation: broken}, Grade: verdict.Grade{Outcome: verdict.Right}}, {Case: Case{Observation: broken, HeldOut: true}, Grade: verdict.Grade{Outcome: verdict.NotFound}}}.Print(&out)
 	for _, want := range []string{"open: 1 of 1 right", "held out: 0 of 1 right", "all: 1 of 2 right"} {
 		if !strings.Contains(out.String(), want) {
 			t.Errorf("%q is missing in\n%s", want, &out)

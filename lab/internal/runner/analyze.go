@@ -64,6 +64,11 @@ func AnalyzeBundles(ctx context.Context, coldplane, dir string) (*Report, error)
 	return analyzeFiles(ctx, coldplane, dir, bundles, logs)
 }
 
+// AnalyzeInputs runs coldplane analyze with some arguments, and leaves its reports in dir.
+func AnalyzeInputs(ctx context.Context, coldplane, dir string, args ...string) (*Report, error) {
+	return analyzeFiles(ctx, coldplane, dir, args, nil)
+}
+
 func analyzeFiles(ctx context.Context, coldplane, dir string, bundles, logs []string) (_ *Report, err error) {
 	analyze := func(flags ...string) (string, error) {
 		const unrecognized = 2 // exit code: the other inputs are still analyzed

@@ -40,7 +40,7 @@ type Report struct {
 
 // A Finding is one finding of a report.
 type Finding struct {
-	ID, Rule, Severity, Kind, Reason, Component, Node, Subject, Message string
+	ID, Rule, Severity, Kind, Reason, Component, Confidence, Node, Subject, Message string
 
 	Args    json.RawMessage
 	EndedAt string

@@ -2,6 +2,7 @@ package slow
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"path/filepath"
@@ -10,21 +11,14 @@ import (
 
 	"coldplane/lab/internal/runner"
 	"coldplane/lab/internal/series"
+	"coldplane/lab/internal/verdict"
 )
 
 // minNamed is the share of the slowed clusters whose headline must be right.
 const minNamed = 0.9
 
-// An Outcome is what a report made of a collection.
-type Outcome string
-
-// The outcomes.
-const (
-	Named    Outcome = "named"     // the headline has the kind and the node, and its first sentence the culprit
-	NotFound Outcome = "not found" // it does not, and claims no cause
-	Wrong    Outcome = "wrong"     // it claims another cause, or one for a control
-	Quiet    Outcome = "quiet"     // it claims no cause for a control
-)
+// falseAlarm is the outcome of a control for which a cause is claimed.
+const falseAlarm verdict.Outcome = "false alarm"
 
 // reasons are those of a right headline, by kind.
 var reasons = map[string]string{"disk": "SlowDisk", "cpu": "CPUThrottled", "peer": "SlowNetwork", "client": "ClientLoad"}
@@ -33,7 +27,7 @@ var reasons = map[string]string{"disk": "SlowDisk", "cpu": "CPUThrottled", "peer
 type Result struct {
 	record
 	Name, Headline string
-	Outcome        Outcome
+	verdict.Grade
 }
 
 // Results are those of one seed.
@@ -51,30 +45,32 @@ func Judge(ctx context.Context, coldplane, campaign string) (results Results, er
 	return results, err
 }
 
-func judge(r record, report *runner.Report) Outcome {
-	f, _ := report.Headline()
-	claimed := report.Verdict.State == "cause" && f.Kind == "fault" && f.EndedAt == ""
-	sentence, _, _ := strings.Cut(f.Message, ". ")
-	names := regexp.MustCompile(`\b` + regexp.QuoteMeta(r.Culprit) + `\b`).MatchString(sentence)
+func judge(r record, report *runner.Report) verdict.Grade {
 	switch {
-	case !claimed && r.Way == control:
-		return Quiet
-	case !claimed:
-		return NotFound
-	case f.Reason == reasons[r.Way.kind()] && names && (f.Node == r.Node || f.Node == ""):
-		return Named
+	case r.Way != control:
+		return verdict.Of(report, verdict.Truth{Fit: r.fit, DataIntact: true})
+	case verdict.Claims(report):
+		return verdict.Grade{Outcome: falseAlarm}
 	}
-	return Wrong
+	return verdict.Grade{Outcome: verdict.Harmless}
 }
 
-func (rs Results) tally() (outcomes map[Outcome]int, slowed int) {
-	outcomes = map[Outcome]int{}
+// fit is exact if the headline has the kind and the node, and its first sentence the culprit.
+func (r record) fit(report *runner.Report) verdict.Fit {
+	f, _ := report.Headline()
+	sentence, _, _ := strings.Cut(f.Message, ". ")
+	names := regexp.MustCompile(`\b` + regexp.QuoteMeta(r.Culprit) + `\b`).MatchString(sentence)
+	onItsNode := f.Node == r.Node || f.Node == ""
+	return verdict.ExactIf(f.Reason == reasons[r.Way.kind()] && names && onItsNode)
+}
+
+func (rs Results) tally() (score verdict.Score, falseAlarms int) {
 	for _, r := range rs {
-		if outcomes[r.Outcome]++; r.Way != control {
-			slowed++
+		if score.Add(r.Grade); r.Outcome == falseAlarm {
+			falseAlarms++
 		}
 	}
-	return outcomes, slowed
+	return score, falseAlarms
 }
 
 // Print lists every collection, and the totals.
@@ -82,14 +78,15 @@ func (rs Results) Print(w io.Writer) {
 	for _, r := range rs {
 		fmt.Fprintf(w, "%-20s %-9s %s %s, %d ms\n    %s\n", r.Name, r.Outcome, r.Node, r.Culprit, r.Millis, r.Headline)
 	}
-	n, slowed := rs.tally()
-	fmt.Fprintf(w, "%d of %d named, %d not found, %d wrong; %d of %d controls quiet\n", n[Named], slowed, n[NotFound], n[Wrong], n[Quiet], len(rs)-slowed)
+	score, falseAlarms := rs.tally()
+	fmt.Fprintf(w, "%s; false alarms for %d of %d controls\n", score, falseAlarms, len(rs)-score.Cases)
 }
 
 // Check returns an error unless the results meet the campaign's targets.
 func (rs Results) Check() error {
-	if n, slowed := rs.tally(); slowed == 0 || n[Wrong] > 0 || float64(n[Named]) < minNamed*float64(slowed) {
-		return fmt.Errorf("the target is %.0f %% named, and no wrong cause", 100*minNamed)
+	score, falseAlarms := rs.tally()
+	if falseAlarms > 0 {
+		return errors.New("the target is no cause for a control")
 	}
-	return nil
+	return score.Check(minNamed)
 }

@@ -7,6 +7,7 @@ import (
 
 	"coldplane/lab/internal/runner"
 	"coldplane/lab/internal/series"
+	"coldplane/lab/internal/verdict"
 )
 
 func TestPlanHasEachKindFiveTimes(t *testing.T) {
@@ -26,21 +27,21 @@ func TestPlanHasEachKindFiveTimes(t *testing.T) {
 
 func TestJudge(t *testing.T) {
 	for _, c := range []struct {
-		way                         way
-		kind, reason, node, message string
-		want                        Outcome
+		way                          way
+		claim, reason, node, message string
+		want                         verdict.Outcome
 	}{
-		{"disk_iops", "fault", "SlowDisk", "cp2", "/dev/loop1 is slow.", Named},
-		{"disk_iops", "fault", "SlowDisk", "cp2", "/dev/loop12 is slow.", Wrong},
-		{"disk_iops", "fault", "SlowDisk", "cp1", "/dev/loop1 is slow.", Wrong},
-		{"disk_iops", "fault", "CPUStarved", "cp2", "/dev/loop1 waits.", Wrong},
-		{"disk_iops", "risk", "SlowDisk", "cp2", "/dev/loop1 is slow.", NotFound},
-		{control, "fault", "SlowDisk", "cp2", "/dev/loop1 is slow.", Wrong},
-		{control, "risk", "NoRecentBackup", "", "There is no backup.", Quiet},
+		{"disk_iops", "root-cause", "SlowDisk", "cp2", "/dev/loop1 is slow.", verdict.Right},
+		{"disk_iops", "root-cause", "SlowDisk", "cp2", "/dev/loop12 is slow.", verdict.Wrong},
+		{"disk_iops", "root-cause", "SlowDisk", "cp1", "/dev/loop1 is slow.", verdict.Wrong},
+		{"disk_iops", "root-cause", "CPUStarved", "cp2", "/dev/loop1 waits.", verdict.Wrong},
+		{"disk_iops", "", "SlowDisk", "cp2", "/dev/loop1 is slow.", verdict.NotFound},
+		{control, "root-cause", "SlowDisk", "cp2", "/dev/loop1 is slow.", falseAlarm},
+		{control, "", "NoRecentBackup", "", "There is no backup.", verdict.Harmless},
 	} {
-		report := &runner.Report{Findings: []runner.Finding{{ID: "a", Kind: c.kind, Reason: c.reason, Node: c.node, Message: c.message}}}
-		report.Verdict.State, report.Verdict.Headline = "cause", "a"
-		if got := judge(record{Way: c.way, Node: "cp2", Culprit: "loop1"}, report); got != c.want {
+		report := &runner.Report{Findings: []runner.Finding{{ID: "a", Reason: c.reason, Node: c.node, Message: c.message}}}
+		report.Verdict.Claim, report.Verdict.Headline = c.claim, "a"
+		if got := judge(record{Way: c.way, Node: "cp2", Culprit: "loop1"}, report).Outcome; got != c.want {
 			t.Errorf("%+v: got %s", c, got)
 		}
 	}
