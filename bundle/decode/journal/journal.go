@@ -2,9 +2,8 @@
 //
 // The format is documented at https://systemd.io/JOURNAL_FILE_FORMAT/. Entries
 // are found through the file's chain of entry arrays, as journalctl finds them,
-// so a damaged object costs its entry and no more. Fields compressed with zstd or
-// LZ4 are read; those compressed with xz, which distributions gave up years
-// ago, are counted. Every offset is checked; memory does not grow with the file.
+// so a damaged object costs its entry and no more. Fields compressed with zstd,
+// LZ4 or xz are read. Every offset is checked; memory does not grow with the file.
 package journal
 
 import (
