@@ -11,6 +11,7 @@ import (
 	"sort"
 	"strings"
 	"sync/atomic"
+	"syscall"
 	"testing"
 	"time"
 
@@ -49,7 +50,7 @@ func TestSlowRehearsalTouchesNothing(t *testing.T) {
 		"webhook.conf":   kubeconfig,
 		"policy.yaml":    "{apiVersion: audit.k8s.io/v1, kind: Policy, rules: [{level: Metadata, users: [coldplane-rehearsal-client]}]}",
 		"tracing.yaml":   "{apiVersion: apiserver.config.k8s.io/v1, kind: TracingConfiguration, samplingRatePerMillion: 1000000, endpoint: 'unix://" + socket + "'}",
-		"keys.yaml":      "{apiVersion: apiserver.config.k8s.io/v1, kind: EncryptionConfiguration, resources: [{resources: [secrets], providers: [{kms: {apiVersion: v2, name: a, endpoint: 'unix://" + socket + "'}}]}]}",
+		"keys.yaml":      "{apiVersion: apiserver.config.k8s.io/v1, kind: EncryptionConfiguration, resources: [{resources: [secrets], providers: [{kms: {apiVersion: v2, name: a, endpoint: 'unix://" + socket + "'}}, {identity: {}}]}]}",
 	} {
 		writeTo(t, filepath.Join(root, outside, name), []byte(regexp.MustCompile(`^{`).ReplaceAllString(text, "---\n{"))) // or it would be read as JSON
 	}
@@ -125,7 +126,11 @@ func TestSlowRehearsalLimitsAreNotTheUsersFailure(t *testing.T) {
 func TestSlowRehearseRefuses(t *testing.T) {
 	c := clitest.Rehearse(t, healthyBundle)
 	c.Env = []string{"PATH=" + t.TempDir()}
-	expectRehearsal(t, c, exitUsage, "bwrap is not installed")
+	expectRehearsal(t, c, exitUsage, "bwrap is not installed", "install the package bubblewrap")
+
+	c = clitest.Rehearse(t, healthyBundle)
+	c.SysProcAttr = &syscall.SysProcAttr{Cloneflags: syscall.CLONE_NEWUSER} // a user without a mapping can make no namespaces
+	expectRehearsal(t, c, exitUsage, "no sandbox can be made: [^;]* coldplane: run as root.* --privileged.* AppArmor")
 
 	server := exec.Command(filepath.Join(t.TempDir(), "kube-apiserver"), "600")
 	if err := cmp.Or(os.Symlink(testenv.Tool(t, "sleep"), server.Path), server.Start()); err != nil {

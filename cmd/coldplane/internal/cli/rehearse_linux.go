@@ -23,7 +23,7 @@ import (
 
 type rehearseFlags struct {
 	analyzeFlags
-	programs                          []string
+	programs, accept, gates, apis     []string
 	encryption, memory, disk, timeout string
 	onControlPlane                    bool
 }
@@ -48,6 +48,7 @@ their logs.
 Exit codes: 0 PASSED, 1 FAILED, 2 invalid usage, 3 INCOMPLETE.
 With --target, the audit must also be READY for 0.`,
 		Example: `  coldplane rehearse snapshot.db --programs v1.34/ --encryption-config enc.yaml
+  coldplane rehearse snapshot.db --programs v1.34/ --accept kms
   coldplane rehearse edited-copy/ --programs v1.34/
   coldplane rehearse cp*.tar.zst --programs v1.35/ --target next`,
 		Args: cobra.MinimumNArgs(1),
@@ -58,8 +59,10 @@ With --target, the audit must also be READY for 0.`,
 			err := f.run(c.Context(), e, g, inputs)
 			if input, ok := errors.AsType[*rehearse.InputError](err); ok {
 				return usagef(input.Hint, "%s", input.Problem)
+			} else if errors.Is(err, sandbox.ErrNoBubblewrap) {
+				return usagef("install the package bubblewrap", "%s", err.Error())
 			} else if errors.Is(err, sandbox.ErrUnavailable) {
-				return usagef("install the package bubblewrap. Where the host forbids user namespaces, run as root, and in a container with --privileged", "%s", err.Error())
+				return usagef("run as root, and in a container with --privileged. Another user needs user namespaces, which Ubuntu 24.04 and later allow only with an AppArmor profile for coldplane", "%s", err.Error())
 			}
 			return err
 		},
@@ -69,6 +72,9 @@ With --target, the audit must also be READY for 0.`,
 	flags.StringVar(&f.target, "target", "", "rehearse and audit an upgrade to this Kubernetes version, e.g. v1.37, or next")
 	flags.StringVar(&f.config, "config", "", "configuration file with the parameters and waivers of that audit")
 	flags.StringVar(&f.encryption, "encryption-config", "", "the API server's EncryptionConfiguration, to decrypt a snapshot")
+	flags.StringSliceVar(&f.gates, "feature-gates", nil, "the API server's --feature-gates, to drill a snapshot")
+	flags.StringSliceVar(&f.apis, "runtime-config", nil, "the API server's --runtime-config, to drill a snapshot")
+	flags.StringSliceVar(&f.accept, "accept", nil, "pass despite this gap, by the name that an INCOMPLETE result prints, e.g. kms (repeatable)")
 	flags.StringVarP(&f.output, "output", "o", "text", "output format: text, json, junit")
 	flags.StringVar(&f.out, "out", "", "write the result to this file instead of stdout")
 	flags.StringArrayVar(&f.reports, "report", nil, "also write the result to a file, as FORMAT=FILE (repeatable)")
@@ -89,7 +95,7 @@ func (f *rehearseFlags) run(ctx context.Context, e *env, g *globals, inputs []st
 		return err
 	}
 	o, limits, err := f.rehearsal(e, g)
-	if err := cmp.Or(err, f.checkPrograms(inputs)); err != nil {
+	if err := cmp.Or(err, rehearse.CheckGapNames(f.accept), f.checkPrograms(inputs)); err != nil {
 		return err
 	}
 	if !sandbox.Enclosed() {
@@ -164,7 +170,13 @@ func writeRehearsal(e *env, g *globals, r *rehearse.Result, format string) error
 
 // rehearsal turns the flags into options.
 func (f *rehearseFlags) rehearsal(e *env, g *globals) (o rehearse.Options, l sandbox.Limits, err error) {
-	f.gate, o.Programs = f.target != "", f.programs
+	f.gate, o.Programs, o.Accept = f.target != "", f.programs, f.accept
+	if len(f.gates) > 0 {
+		o.Features = append(o.Features, "--feature-gates="+strings.Join(f.gates, ","))
+	}
+	if len(f.apis) > 0 {
+		o.Features = append(o.Features, "--runtime-config="+strings.Join(f.apis, ","))
+	}
 	if o.Analysis, _, err = f.analyzeFlags.options(e, g); err != nil {
 		return o, l, err
 	}
@@ -190,7 +202,7 @@ func (f *rehearseFlags) rehearsal(e *env, g *globals) (o rehearse.Options, l san
 
 // checkPrograms refuses programs that came with an input. The running system's root is nobody else's.
 func (f *rehearseFlags) checkPrograms(inputs []string) error {
-	const hint = "name a directory of your own with etcd, etcdutl and the programs of Kubernetes, or with their saved images"
+	const hint = "name a directory of your own with etcd and the programs of Kubernetes, or with their saved images"
 	if len(f.programs) == 0 {
 		return usagef(hint, "rehearse needs --programs")
 	}
@@ -204,8 +216,13 @@ func (f *rehearseFlags) checkPrograms(inputs []string) error {
 			return usagef(hint, "--programs %s: %s", place, pathError(err))
 		}
 		for _, input := range inputs {
-			in, isArchive := resolved(input), programs.IsArchive(input)
-			if len(in) > 2 && (strings.HasPrefix(resolved(place)+"bin/", in) || isArchive && resolved(filepath.Dir(input)) == resolved(place)) {
+			in := resolved(input)
+			if len(in) <= 2 {
+				continue
+			}
+			holdsPrograms := slices.ContainsFunc(programs.Dirs(place), func(dir string) bool { return strings.HasPrefix(resolved(dir), in) })
+			isAmongImages := programs.IsArchive(input) && resolved(filepath.Dir(input)) == resolved(place)
+			if holdsPrograms || isAmongImages {
 				return usagef(hint, "--programs %s overlaps the input %s, and nothing from an input is executed", place, input)
 			}
 		}

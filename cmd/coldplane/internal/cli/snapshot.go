@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"coldplane/bundle"
+	"coldplane/cmd/coldplane/internal/rehearse/sandbox"
 	"coldplane/cmd/coldplane/internal/snapshot"
 	"coldplane/internal/advice/shell"
 	"coldplane/internal/evidence/dbcheck"
@@ -91,7 +92,10 @@ func restoreSnapshot(ctx context.Context, config snapshot.Config) error {
 		}
 		return ctx.Err()
 	}
-	refusal := checkRestorable(ctx, f, size, config.SkipHashCheck)
+	var refusal error
+	if !sandbox.Inside() { // a rehearsal has judged its copy, which may be scrubbed
+		refusal = checkRestorable(ctx, f, size, config.SkipHashCheck)
+	}
 	if err := cmp.Or(unchanged(), refusal); err != nil {
 		return err
 	}

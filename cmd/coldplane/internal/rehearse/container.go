@@ -55,6 +55,9 @@ func (c *container) run(data store) (err error) {
 		err = c.takeData(data)
 	case staticpod.APIServer:
 		c.connectToEtcd()
+		if c.data != nil && c.data.Store.Auth.Enabled {
+			c.gap(c.step, gapEtcdAuth, "Whether etcd lets kube-apiserver in was not tried, because etcd's own authentication is turned off in the copy.")
+		}
 	}
 	if err != nil {
 		return err

@@ -3,10 +3,9 @@
 package rehearse
 
 import (
-	"encoding/json"
 	"fmt"
+	"maps"
 	"net/http"
-	"net/url"
 	"slices"
 	"strings"
 	"time"
@@ -14,55 +13,51 @@ import (
 	"coldplane/analyze/etcdstore"
 	"coldplane/analyze/objects"
 	"coldplane/analyze/releases"
-	"coldplane/cmd/coldplane/internal/get/resources"
 )
 
-// count compares the number of objects of each type with what the API server lists at the snapshot's revision, before any write of its own.
+// count compares the number of objects of each type with what the API server lists before any write of its own.
 func (d *drill) count(minor int) error {
-	step, types := d.step(d.backup.Path, "objects"), resources.New(d.objects).Types()
+	step := d.step(d.backup.Path, "objects")
 	var total int64
 	var faults []string
-	for _, stored := range d.objects.Types() {
-		if stored.Live == 0 || !resources.HoldsObjects(stored.Type) {
-			continue
-		}
-		t := resources.Type{Resource: stored.Type}
-		if i := slices.IndexFunc(types, func(t resources.Type) bool { return t.Key == stored.Type }); i >= 0 {
-			t = types[i]
-		}
-		switch {
-		case stored.Leased == stored.Live:
+	for _, t := range storedTypes(d.objects) {
+		if t.stats.Leased == t.stats.Live {
 			d.omit("The %s, which expire.", t.Name())
 			continue
-		case slices.Contains(d.locked, stored.Type):
-			step.doubt("The %s (%d) were not decrypted. Pass their keys with --encryption-config. A KMS cannot be reached.", t.Name(), stored.Live)
-			continue
 		}
-		d.Progress("listing " + t.Name())
-		converts := slices.ContainsFunc(d.objects.CRDs().Items, func(c objects.Object[objects.CRD]) bool {
-			return c.Value.Metadata.Name == t.Resource+"."+t.Group && c.Value.Spec.Conversion.Strategy == "Webhook"
-		})
-		if converts {
+		revision, locked := d.db.Store.Current(), d.tellLocked(step, t)
+		if locked == t.stats.Live {
+			continue
+		} else if locked > 0 {
+			revision = d.locked.revision
+		}
+		if slices.ContainsFunc(d.objects.CRDs().Items, func(c objects.Object[objects.CRD]) bool {
+			return c.Value.Metadata.Name == t.Name() && c.Value.Spec.Conversion.Strategy == "Webhook"
+		}) {
 			d.omit("The conversion webhook of %s.", t.Name())
 		}
-		switch listed, err := d.list(t); {
+		switch listed, unconverted, err := (lister{d.rehearsal, d.api, d.server}).read(t.Type, revision); {
 		case err != nil && statusOf(err) == 0:
 			if d.await(d.server, time.Second, func() error { return err }) == errExited && limitReached(d.server) != "" {
 				step.doubt("%s", limitReached(d.server))
 				return errStopped
 			}
 			return err
-		case err != nil && converts:
-			step.doubt("The %s (%d) cannot be listed without their conversion webhook.", t.Name(), stored.Live)
-		case statusOf(err) == http.StatusNotFound && retired(stored, minor):
-			d.omit("The %s (%d), which are left over from an API that no longer exists.", t.Name(), stored.Live)
+		case needsConversion(err):
+			step.doubt("The %s (%d) cannot be listed without their conversion webhook.", t.Name(), t.stats.Live)
+		case statusOf(err) == http.StatusTooManyRequests:
+			step.doubt("The API server is too busy to list the %s.", t.Name())
 		case statusOf(err) == http.StatusNotFound:
-			step.doubt("The %s (%d) are not served: they have no definition, or need a feature gate.", t.Name(), stored.Live)
+			d.tellUnserved(step, t, minor)
 		case err != nil:
 			faults = append(faults, fmt.Sprintf("The %s cannot be listed: %v.", t.Name(), err))
 		default:
-			if d.backup.Types, total = append(d.backup.Types, Count{t.Name(), stored.Live, listed}), total+listed; listed != stored.Live {
-				faults = append(faults, fmt.Sprintf("The API server lists %d of %d %s.", listed, stored.Live, t.Name()))
+			if unconverted {
+				d.gap(step, gapConversion+t.Name(), "The %s (%d) were read but not converted, because their conversion webhook cannot be reached.", t.Name(), listed)
+			}
+			d.backup.Types, total = append(d.backup.Types, Count{t.Name(), t.stats.Live, listed, locked}), total+listed
+			if listed != t.stats.Live-locked {
+				faults = append(faults, fmt.Sprintf("The API server lists %d of %d %s.", listed, t.stats.Live-locked, t.Name()))
 			}
 		}
 	}
@@ -74,48 +69,46 @@ func (d *drill) count(minor int) error {
 	return nil
 }
 
+// tellLocked names the objects of a type that were taken out of the copy, and returns their number.
+func (d *drill) tellLocked(step *Step, t storedType) (total int64) {
+	counts := d.locked.counts[t.stats.Type]
+	for _, why := range slices.Sorted(maps.Keys(counts)) {
+		total += counts[why]
+		switch what := fmt.Sprintf("The %s (%d) were not decrypted", t.Name(), counts[why]); why {
+		case inKMS:
+			d.gap(step, gapKMS, "%s, because a KMS has their keys and cannot be reached.", what)
+		case noKeys:
+			d.gap(step, gapNoKeys, "%s. Pass their keys with --encryption-config.", what)
+		case maskedKeys:
+			d.gap(step, gapNoKeys, "%s, because their keys are masked. Pass the original file with --encryption-config.", what)
+		default:
+			step.doubt("%s, because they are scrubbed.", what)
+		}
+	}
+	return total
+}
+
+const crdType = "apiextensions.k8s.io/customresourcedefinitions"
+
+// tellUnserved says why the API server does not know a stored type.
+func (d *drill) tellUnserved(step *Step, t storedType, minor int) {
+	what := fmt.Sprintf("The %s (%d)", t.Name(), t.stats.Live)
+	switch {
+	case retired(t.stats, minor):
+		d.omit("%s, which are left over from an API that no longer exists.", what)
+	case !strings.Contains(t.stats.Type, "."): // the keys of a built-in type have no group
+		d.gap(step, gapNotServed+t.Name(), "%s are not served. Pass the API server's --feature-gates and --runtime-config.", what)
+	case d.objects.Has(keysOf(d.objects, crdType) + t.Name()):
+		d.gap(step, gapNotServed+t.Name(), "%s are not served: their CRD serves no version, or was not decrypted.", what)
+	default:
+		d.gap(step, gapNoCRD+t.Name(), "%s are not served, because the backup has no CRD for them.", what)
+	}
+}
+
 // retired reports a type that a minor version can decode in none of its stored forms.
 func retired(stored etcdstore.TypeStats, minor int) bool {
 	return len(stored.Formats) > 0 && !slices.ContainsFunc(stored.Formats, func(f etcdstore.FormatStats) bool {
 		presence, _ := releases.Decodable(f.APIVersion, f.Kind, minor)
 		return presence != releases.Removed
 	})
-}
-
-// list counts the objects of a type in the first version that is served. The server decodes each object, and sends only its metadata.
-func (d *drill) list(t resources.Type) (n int64, err error) {
-	prefix, versions := "/api/", []string{t.Version}
-	if t.Group != "" {
-		var group struct{ Versions []struct{ Version string } }
-		prefix = "/apis/" + t.Group + "/"
-		if body, err := d.api.do(http.MethodGet, prefix, nil, nil); err == nil && json.Unmarshal(body, &group) == nil {
-			for _, v := range group.Versions {
-				versions = append(versions, v.Version)
-			}
-		}
-	}
-	for _, version := range versions {
-		if n, err = d.pages(prefix + version + "/" + t.Resource); statusOf(err) != http.StatusNotFound {
-			break
-		}
-	}
-	return n, err
-}
-
-func (d *drill) pages(path string) (n int64, err error) {
-	accept := http.Header{"Accept": {"application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1"}}
-	for from := fmt.Sprint("resourceVersionMatch=Exact&resourceVersion=", d.db.Store.Current()); ; {
-		var page struct {
-			Metadata struct{ Continue string }
-			Items    []struct{}
-		}
-		body, err := d.api.do(http.MethodGet, path+"?limit=500&"+from, accept, nil)
-		if err == nil {
-			err = json.Unmarshal(body, &page)
-		}
-		if n += int64(len(page.Items)); err != nil || page.Metadata.Continue == "" {
-			return n, err
-		}
-		from = "continue=" + url.QueryEscape(page.Metadata.Continue)
-	}
 }

@@ -12,13 +12,13 @@ import (
 	"strings"
 	"time"
 
+	bolt "go.etcd.io/bbolt"
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.uber.org/zap"
 
 	"coldplane/analyze/etcddb"
 	"coldplane/analyze/etcdstore"
 	"coldplane/analyze/objects"
-	"coldplane/analyze/releases"
 	"coldplane/bundle"
 	"coldplane/cmd/coldplane/internal/rehearse/programs"
 	"coldplane/cmd/coldplane/internal/rehearse/sandbox"
@@ -39,21 +39,13 @@ type store struct {
 	etcd *sandbox.Process
 }
 
-// etcdVersionOf returns the minor version that wrote a database, or zero.
-func etcdVersionOf(db *etcddb.DB) (v releases.Version) {
-	if db != nil && db.Store != nil {
-		v, _ = releases.Parse(db.Store.Meta.ClusterVersion)
-	}
-	return v
-}
-
 // restore starts a plain etcd on a copy of a database, or on none. refused is called for a program that does not take it.
 func (r *rehearsal) restore(db *etcddb.DB, etcd programs.Program, refused func(*sandbox.Process)) (s store, err error) {
 	if s.root, err = r.newRoot(); err != nil {
 		return s, err
 	}
 	if db != nil {
-		if err := r.runRestore(db, etcd.Release, s.root, refused); err != nil {
+		if err := r.runRestore(db, s.root, refused); err != nil {
 			return s, err
 		}
 	}
@@ -69,13 +61,9 @@ func (r *rehearsal) restore(db *etcddb.DB, etcd programs.Program, refused func(*
 	return s, err
 }
 
-func (r *rehearsal) runRestore(db *etcddb.DB, version releases.Version, in root, refused func(*sandbox.Process)) error {
-	tool, err := r.shelf.Get(r.ctx, "etcdutl", version)
-	if err != nil && version.Minor < 6 { // the images of those releases may have only etcdctl, which could restore then
-		if older, lacking := r.shelf.Get(r.ctx, "etcdctl", version); lacking == nil {
-			tool, err = older, nil
-		}
-	}
+// runRestore runs coldplane's own snapshot restore as a program, so that the limits hold and a damaged file ends only that process.
+func (r *rehearsal) runRestore(db *etcddb.DB, in root, refused func(*sandbox.Process)) error {
+	self, err := os.Executable()
 	if err != nil {
 		return err
 	}
@@ -90,12 +78,34 @@ func (r *rehearsal) runRestore(db *etcddb.DB, version releases.Version, in root,
 		args = append(args, "--skip-hash-check")
 		r.omit("The checksum and the write-ahead log: the database is no snapshot, and a restore needs --skip-hash-check.")
 	}
-	p, err := r.complete(sandbox.Command{Program: tool.Path, Args: args, Root: string(in)})
+	p, err := r.complete(sandbox.Command{Program: self, Args: args, Root: string(in)})
 	if err == nil && p.Code != 0 {
 		refused(p)
 		err = errStopped
 	}
-	return cmp.Or(err, os.Remove(in.path(file)))
+	if err := cmp.Or(err, os.Remove(in.path(file))); err != nil {
+		return err
+	}
+	if db.Store != nil && db.Store.Auth.Enabled {
+		return disableAuth(in.path(plainDataDir + "/member/snap/db"))
+	}
+	return nil
+}
+
+// disableAuth does to a restored database what etcdctl auth disable would, for which the rehearsal has no password.
+func disableAuth(file string) error {
+	db, err := bolt.Open(file, 0o600, &bolt.Options{NoFreelistSync: true})
+	if err != nil {
+		return err
+	}
+	err = db.Update(func(tx *bolt.Tx) error {
+		auth, err := tx.CreateBucketIfNotExists([]byte("auth"))
+		if err != nil {
+			return err
+		}
+		return auth.Put([]byte("authEnabled"), []byte{0})
+	})
+	return cmp.Or(err, db.Close())
 }
 
 func copyFile(from *bundle.File, to string) error {
@@ -112,9 +122,13 @@ func copyFile(from *bundle.File, to string) error {
 	return cmp.Or(err, f.Close())
 }
 
+func (r *rehearsal) plainClient() (*clientv3.Client, error) {
+	return clientv3.New(clientv3.Config{Endpoints: []string{plainEtcdURL}, Logger: zap.NewNop(), Context: r.ctx})
+}
+
 // remove deletes the keys with some prefixes from the copy.
 func (r *rehearsal) remove(prefixes []string) error {
-	etcd, err := clientv3.New(clientv3.Config{Endpoints: []string{plainEtcdURL}, Logger: zap.NewNop(), Context: r.ctx})
+	etcd, err := r.plainClient()
 	if err != nil {
 		return err
 	}

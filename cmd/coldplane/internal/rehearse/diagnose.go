@@ -73,12 +73,16 @@ func (c *container) placeOf(f *report.Finding) bundle.Ref {
 			inManifest = c.pod.Ref(e.Pointer)
 		}
 	}
-	if given, set := c.pod.Setting(flag); set && c.upgrading() {
+	return cmp.Or(c.placeOfFlag(flag), inManifest)
+}
+
+// placeOfFlag returns the line at which the user sets a flag, or zero.
+func (c *container) placeOfFlag(flag string) bundle.Ref {
+	given, set := c.pod.Setting(flag)
+	if set && c.upgrading() {
 		return cmp.Or(c.sourceOf(flag), given.Ref)
-	} else if set {
-		return given.Ref
 	}
-	return inManifest
+	return given.Ref
 }
 
 // checkFiles adds what the ordinary rules find in the files, about all that the programs have not decided.

@@ -13,12 +13,11 @@ import (
 
 	"coldplane/analyze/etcddb"
 	"coldplane/analyze/objects"
-	"coldplane/analyze/releases"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
-	"coldplane/cmd/coldplane/internal/get/resources"
 	"coldplane/cmd/coldplane/internal/rehearse/programs"
 	"coldplane/cmd/coldplane/internal/rehearse/sandbox"
+	"coldplane/internal/text/lazyregexp"
 	"coldplane/internal/text/msg"
 )
 
@@ -30,7 +29,7 @@ type drill struct {
 	backup  *Backup
 	api     client
 	server  *sandbox.Process
-	locked  []string // the types that are not decrypted
+	locked  locked
 }
 
 func backupName(db *etcddb.DB) string {
@@ -92,9 +91,6 @@ func (d *drill) inspect() (server programs.Program, err error) {
 	case d.objects.Count("namespaces") == 0:
 		step.fail(bundle.Ref{}, "It holds no Kubernetes cluster: there is no namespace.")
 		return server, errStopped
-	case d.db.Store.Auth.Enabled:
-		step.doubt("etcd's own authentication is on, and the drill has no user for it.")
-		return server, errStopped
 	case d.db.Scrubbed():
 		step.doubt("The database is scrubbed, so it is no backup. Drill the original snapshot.")
 	}
@@ -104,8 +100,13 @@ func (d *drill) inspect() (server programs.Program, err error) {
 		d.backup.LastWrite, d.backup.AgeSeconds = last.Time.UTC(), int64(age.Seconds())
 		step.pass("Its last write is %s old (%s).", msg.Duration(age), bundle.FormatTime(last.Time))
 	}
-	version, _ := releases.Parse(resources.New(d.objects).Release().Name)
-	return d.shelf.Get(d.ctx, staticpod.APIServer, version)
+	if d.db.Store.Auth.Enabled {
+		d.omit("etcd's own authentication, which is turned off in the copy.")
+	}
+	if err := d.checkAcceptedTypes(); err != nil {
+		return server, err
+	}
+	return d.shelf.Get(d.ctx, staticpod.APIServer, serverVersionOf(d.objects))
 }
 
 // fail blames the backup, unless the scrub or a limit of the sandbox may have done it.
@@ -129,16 +130,16 @@ func (d *drill) refused(step *Step, p *sandbox.Process) {
 }
 
 // serve starts an API server with flags of our own. It neither caches nor compacts, so that it lists from the snapshot's own revision.
-func (d *drill) serve(server programs.Program, keys encryption, began time.Time) error {
+func (d *drill) serve(server programs.Program, keys encryption, began time.Time) (err error) {
 	d.Progress("starting kube-apiserver")
 	step, unserved := d.step(d.backup.Path, staticpod.APIServer), append(d.aggregated(d.objects), d.hollow(d.objects)...)
 	if alarms := d.db.Store.Alarms; len(alarms) > 0 {
 		d.fail(step, "The backup holds etcd's %s alarm, so the restored cluster takes no writes. Use another backup, or run coldplane verify on this one to see what to do.", alarms[0].Type)
 		return errStopped
 	}
-	d.locked = keys.locked(d.objects, keys.text != nil)
-	for _, typ := range d.locked {
-		unserved = append(unserved, keysOf(d.objects, typ))
+	keys.unknown = keys.text == nil
+	if d.locked, err = d.removeLocked(d.objects, keys); err != nil {
+		return err
 	}
 	in, err := d.newRoot()
 	if err != nil {
@@ -154,7 +155,7 @@ func (d *drill) serve(server programs.Program, keys encryption, began time.Time)
 	if keys.text != nil {
 		args = append(args, "--encryption-provider-config=/encryption.yaml")
 	}
-	if d.server, err = d.start(sandbox.Command{Program: server.Path, Args: args, Root: string(in)}); err != nil {
+	if d.server, err = d.start(sandbox.Command{Program: server.Path, Args: append(args, d.Features...), Root: string(in)}); err != nil {
 		return err
 	}
 	d.api = d.newClient("https://127.0.0.1:6443", d.pki.Administrator(certificate), 0)
@@ -165,6 +166,8 @@ func (d *drill) serve(server programs.Program, keys encryption, began time.Time)
 	case errors.Is(err, errExited):
 		if step.Error = lastWords(d.server); strings.Contains(step.Error, "encryption provider") || strings.Contains(step.Error, "error while parsing file") {
 			d.fail(step, "kube-apiserver refuses the encryption configuration.")
+		} else if d.Features != nil && refusedFeature.MatchString(step.Error) {
+			return &InputError{Problem: "kube-apiserver " + server.Version + " refuses " + strings.Join(d.Features, " ") + ": " + step.Error, Hint: "copy the values from the API server's manifest"}
 		} else {
 			step.doubt("%s", cmp.Or(limitReached(d.server), "kube-apiserver exits, perhaps because the drill does not use the cluster's flags."))
 		}
@@ -177,6 +180,8 @@ func (d *drill) serve(server programs.Program, keys encryption, began time.Time)
 	}
 	return errStopped
 }
+
+var refusedFeature = lazyregexp.New(`(?i)feature.gate|runtime-config|not been registered|invalid (?:key|value)|missing bool value`)
 
 // clusterFlags are the flags that must fit the data.
 func (d *drill) clusterFlags() []string {

@@ -26,9 +26,9 @@ var (
 	isolation   = lazyregexp.New(`network is unreachable|no route to host|lookup \S+ on |no such host|proxyconnect|dial unix|no default routes|operation not permitted|address family not supported|leaderelection lost|PostStartHook`)
 	credentials = lazyregexp.New(`(?i)x509|tls:|certificate|private key|unauthorized|deadline exceeded|error creating leases`)
 	unparsed    = lazyregexp.New(`unknown flag|invalid argument "|for flag -|flag provided but not defined`)
-	finalWords  = lazyregexp.New(`(?m)^(?:panic: |fatal error: |Error: |error[: ]|F\d{4} |invalid (?:boolean )?value |flag provided |flag needs ).*|.*"(?:command failed"|level":"(?:fatal|panic)").*`)
+	finalWords  = lazyregexp.New(`(?m)^(?:panic: |fatal error: |Error: |(?:coldplane: )?error[: ]|F\d{4} |invalid (?:boolean )?value |flag provided |flag needs ).*|.*"(?:command failed"|level":"(?:fatal|panic)").*`)
 	errorWords  = lazyregexp.New(`(?m)^E\d{4} .*|.*"(?:error|err)":.*`)
-	klogHeader  = lazyregexp.New(`^[EFWI]\d{4} [^\]]*\] (?:"command failed" err=)?|^[Ee]rror: `)
+	klogHeader  = lazyregexp.New(`^[EFWI]\d{4} [^\]]*\] (?:"command failed" err=)?|^(?:coldplane: )?[Ee]rror: `)
 )
 
 // limitReached says which limit of the sandbox a program has met, or returns "".
@@ -83,6 +83,9 @@ func (c *container) explain(err error) error {
 	switch c.step.Error = words; {
 	case limitReached(c.process) != "":
 		c.step.doubt("%s", limitReached(c.process))
+	case c.name != staticpod.Etcd && c.overQuota():
+		c.step.Error = ""
+		c.step.doubt("%s cannot work, because etcd takes no writes.", c.name)
 	case errors.Is(err, errFinal) && c.name != staticpod.APIServer:
 		c.step.Error = withoutObject(refusedLease.FindString(c.process.Log()))
 		_, noSockets := host.Sockets.Get(c.facts)
@@ -94,9 +97,8 @@ func (c *container) explain(err error) error {
 			c.step.fail(cmp.Or(flag.Ref, c.at("command")), "%s runs, but its requests to the API server fail, so it does not get its lease.", c.name)
 		}
 	case errors.Is(err, errFinal) && !c.altered && c.data != nil && !c.data.DB.Scrubbed():
-		flag, _ := c.pod.Flag("encryption-provider-config")
 		c.step.Error = withoutObject(unreadable.FindString(c.process.Log()))
-		c.step.fail(cmp.Or(flag.Ref, c.at("command")), "%s cannot decrypt or decode the stored objects, so it does not become ready. %s", c.name, keysAdvice)
+		c.step.fail(c.encryptionFile(), "%s cannot decrypt or decode the stored objects, so it does not become ready. %s", c.name, keysAdvice)
 	case !errors.Is(err, errExited):
 		c.step.Error = withoutObject(words)
 		c.step.doubt("%s does not become ready, perhaps only in the rehearsal: %v.", c.name, err)

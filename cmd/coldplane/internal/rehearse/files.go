@@ -109,8 +109,8 @@ func (c *container) adapt(f *bundle.File, text []byte, name, flag string) ([]byt
 		return c.pki.Replace(text)
 	case flag == "encryption-provider-config":
 		e := adaptEncryption(text)
-		if e.noKMS {
-			c.step.doubt("The KMS provider in %s was left out.", f.Origin)
+		if e.kms != nil {
+			c.gap(c.step, gapKMS, "The KMS provider in %s was left out.", f.Origin)
 		}
 		if e.newKeys && (f.Validation == nil || f.Validation.Problems != nil) {
 			c.step.doubt("The keys in %s are masked, so they were replaced.", f.Origin)

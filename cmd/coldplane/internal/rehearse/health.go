@@ -33,7 +33,13 @@ const (
 // awaitHealth waits until the program works by our own check, and then asks the probes of its manifest.
 func (c *container) awaitHealth() error {
 	own := c.ownClient()
-	if err := c.await(c.process, startPatience, c.ownCheck(own)); err != nil {
+	works := c.ownCheck(own)
+	if err := c.await(c.process, startPatience, func() error {
+		if c.overQuota() {
+			return errFinal
+		}
+		return works()
+	}); err != nil {
 		return c.explain(err)
 	}
 	spec := c.pod.Spec.Containers[c.pod.Main()]
@@ -62,6 +68,7 @@ func (c *container) awaitHealth() error {
 	}
 	if c.name == staticpod.APIServer && c.step.Outcome != Failed {
 		c.api = own
+		c.checkDecryption()
 	}
 	return nil
 }

@@ -17,7 +17,6 @@ import (
 	"k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"coldplane/analyze/releases"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/evidence/configcheck"
@@ -59,19 +58,14 @@ func (c *container) mountVolumes() (readOnly map[string]bool, err error) {
 
 // checkPod judges what the kubelet and the runtime would do with the rest of the manifest.
 func (c *container) checkPod() {
-	spec, program := c.pod.Spec.Containers[c.pod.Main()], c.programs[c.name]
-	ran := c.before()
-	now, before := c.kubeletFields(&c.pod.Pod), c.kubeletFields(ran)
+	spec := c.pod.Spec.Containers[c.pod.Main()]
+	now, before := c.kubeletFields(&c.pod.Pod), c.kubeletFields(c.before())
 	for _, field := range slices.Sorted(maps.Keys(now)) {
-		if unknown := ran == nil && field == "image"; now[field] != before[field] && !unknown {
+		if field != "image" && now[field] != before[field] {
 			c.step.doubt("%s has a setting that only a kubelet can try, and that is not known to have run: %s.", c.name, field)
 		}
 	}
-	if tag, _ := releases.Parse(c.pod.ImageTag()); tag.Compare(program.Release) != 0 {
-		if c.omit("%s %s: %s stands in.", c.name, c.pod.ImageTag(), program.Version); ran == nil && c.name != staticpod.Etcd {
-			c.step.doubt("The manifest asks for %s %s.", c.name, c.pod.ImageTag())
-		}
-	}
+	c.checkImage()
 	if limit, used := spec.Resources.Limits.Memory(), memoryOf(c.name); !limit.IsZero() && limit.Value() < used/2 {
 		c.step.fail(c.at("resources"), "%s takes %d MiB at its start, but its memory limit is %s.", c.name, used>>20, limit)
 	} else if !limit.IsZero() && limit.Value() < 2*used {

@@ -7,6 +7,7 @@ import (
 	"crypto/tls"
 	"errors"
 	"fmt"
+	"maps"
 	"net/netip"
 	"slices"
 	"strings"
@@ -16,7 +17,6 @@ import (
 	"coldplane/analyze/kubelet"
 	"coldplane/analyze/objects"
 	"coldplane/analyze/pki"
-	"coldplane/analyze/releases"
 	"coldplane/analyze/staticpod"
 	"coldplane/analyze/yamlfile"
 	"coldplane/bundle"
@@ -122,19 +122,11 @@ func manifestPath(component string) string {
 	return kubelet.DefaultStaticPods + "/" + component + ".yaml"
 }
 
-// findPrograms asks for all at once, so that a missing one is told before anything starts.
+// findPrograms tells of a missing one before anything starts.
 func (n *node) findPrograms() (err error) {
 	n.programs = map[string]programs.Program{}
-	for _, name := range staticpod.Components() {
-		var want releases.Version
-		if pod := n.pods[name]; pod != nil {
-			want, _ = releases.Parse(pod.ImageTag())
-		} else if name != staticpod.Etcd {
-			continue
-		} else if n.data != nil {
-			want = etcdVersionOf(n.data.DB)
-		}
-		if n.programs[name], err = n.shelf.Get(n.ctx, name, want); err != nil {
+	for _, want := range n.wanted() {
+		if n.programs[want.Name], err = n.shelf.Get(n.ctx, want.Name, want.Release); err != nil {
 			return err
 		}
 	}
@@ -163,6 +155,7 @@ func (n *node) startAll() error {
 		}
 	}
 	time.Sleep(settle)
+	n.overQuota()
 	for _, c := range n.started {
 		if err := c.conclude(); err != nil {
 			return err
@@ -207,8 +200,11 @@ func (n *node) prepareData() (store, error) {
 			n.omit("The cluster's admission webhooks.")
 		}
 	}
-	for _, typ := range adaptEncryption(n.encryptionConfig(n.pods[staticpod.APIServer])).locked(n.data, true) {
-		keys = append(keys, keysOf(n.data, typ))
+	locked, err := n.removeLocked(n.data, adaptEncryption(n.encryptionConfig(n.pods[staticpod.APIServer])))
+	if err != nil {
+		return s, err
+	}
+	for _, typ := range slices.Sorted(maps.Keys(locked.counts)) {
 		n.omit("Whether the stored %s can be decrypted.", typ)
 	}
 	return s, n.remove(keys)

@@ -38,6 +38,8 @@ type Options struct {
 	Programs   []string      // directories and image archives
 	Analysis   rules.Options // its Target asks for an upgrade
 	Encryption []byte        // an EncryptionConfiguration for the drill of a snapshot, or nil
+	Features   []string      // --feature-gates and --runtime-config for the API server of a drill
+	Accept     []string      // names of gaps, which CheckGapNames has passed
 	Timeout    time.Duration
 	Progress   func(doing string)
 	Log        func(line string) // gets what the programs have printed; may be nil
@@ -73,12 +75,12 @@ func Run(ctx context.Context, set *bundle.Set, o Options) (*Result, error) {
 	}
 	for _, db := range backups {
 		if err := r.play(backupName(db), func() error { return r.drill(db, nodes) }); err != nil {
-			return nil, cmp.Or(ctx.Err(), err)
+			return nil, cmp.Or(ctx.Err(), r.withAllLacking(err, backups, nodes))
 		}
 	}
 	for _, n := range nodes {
 		if err := cmp.Or(r.play(n.Name, n.rehearse), n.confirm()); err != nil {
-			return nil, cmp.Or(ctx.Err(), err)
+			return nil, cmp.Or(ctx.Err(), r.withAllLacking(err, backups, nodes))
 		}
 	}
 	for _, p := range set.Problems {
@@ -117,6 +119,9 @@ func (r *rehearsal) subjects() (backups []*etcddb.DB, nodes []*node, err error) 
 		backups = nil // they are the old data
 	case backups == nil && nodes == nil:
 		err = &InputError{Problem: "the input has neither an etcd database nor the manifests of a kubeadm control plane", Hint: "pass an etcd snapshot, a bundle or a copy of /etc/kubernetes"}
+	}
+	if err == nil && backups == nil && r.Features != nil {
+		err = &InputError{Problem: "--feature-gates and --runtime-config are for the drill of a snapshot, and there is none", Hint: "a node starts with the flags of its manifest, so set them there"}
 	}
 	return backups, nodes, err
 }

@@ -37,6 +37,7 @@ type Result struct {
 	Steps      []*Step            `json:"steps"`
 	Warnings   []string           `json:"warnings,omitempty"` // grave risks in the files, which do not keep a program from starting
 	NotTried   []string           `json:"notTried"`           // what was replaced or left out, beside the Doubts of the steps
+	Gaps       []Gap              `json:"gaps,omitempty"`
 	Backups    []*Backup          `json:"backups,omitempty"`
 	Programs   []programs.Program `json:"programs"`
 	Audit      *report.Report     `json:"audit,omitempty"` // with a target
@@ -67,9 +68,10 @@ type Backup struct {
 
 // A Count compares coldplane's reader with the API server.
 type Count struct {
-	Resource string `json:"resource"`
-	Stored   int64  `json:"stored"`
-	Listed   int64  `json:"listed"`
+	Resource    string `json:"resource"`
+	Stored      int64  `json:"stored"`
+	Listed      int64  `json:"listed"`
+	Undecrypted int64  `json:"undecrypted,omitempty"` // stored objects that a gap covers
 }
 
 // pass leaves a step with doubts incomplete.
@@ -111,6 +113,9 @@ func addOnce(list []string, text string) []string {
 func (r *Result) conclude(passed string) {
 	if r.Outcome, r.Summary = Passed, passed; len(r.Warnings) > 0 {
 		r.Summary += " Read the warnings."
+	}
+	if names := r.namesOfGaps(true); names != nil {
+		r.Summary += " Accepted gaps: " + strings.Join(names, ", ") + "."
 	}
 	if slices.ContainsFunc(r.Steps, func(s *Step) bool { return s.Outcome != Passed }) {
 		r.Outcome, r.Summary = Incomplete, "A step did not finish."
@@ -159,6 +164,9 @@ func (r *Result) mask(e *analyze.Engine) {
 	}
 	for i := range r.Warnings {
 		texts = append(texts, &r.Warnings[i])
+	}
+	for i := range r.Gaps {
+		texts = append(texts, &r.Gaps[i].Message)
 	}
 	carrier := &report.Report{}
 	for _, text := range texts {

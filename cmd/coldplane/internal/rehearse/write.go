@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"coldplane/internal/advice/shell"
 	"coldplane/report"
 	"coldplane/report/columns"
 )
@@ -43,7 +44,14 @@ func (r *Result) WriteText(w io.Writer, width int) error {
 		}
 	}
 	list("Warnings, from the files alone", r.Warnings)
+	list("Accepted gaps", r.acceptedGaps())
 	list("Not tried", r.NotTried)
+	if names := r.namesOfGaps(false); names != nil && r.Outcome == Incomplete {
+		b.WriteString("\nTo accept the named gaps, add:\n")
+		for _, name := range names {
+			b.WriteString("  --accept " + report.Visible(shell.Quote(name), 0) + "\n")
+		}
+	}
 	_, err := io.WriteString(w, b.String())
 	return err
 }
@@ -84,7 +92,7 @@ func (r *Result) WriteJUnit(w io.Writer) error {
 		Errors   int        `xml:"errors,attr"`
 		Cases    []testCase `xml:"testcase"`
 		Out      string     `xml:"system-out"`
-	}{Name: "coldplane rehearse", Out: strings.Join(slices.Concat(r.Warnings, []string{"Not tried:"}, r.NotTried), "\n")}
+	}{Name: "coldplane rehearse", Out: strings.Join(slices.Concat(r.Warnings, []string{"Not tried:"}, r.acceptedGaps(), r.NotTried), "\n")}
 	steps := slices.Clone(r.Steps)
 	if r.Audit != nil {
 		steps = append(steps, &Step{Subject: "cluster", Name: "upgrade audit", Outcome: r.Gate(), Message: r.Audit.Plan.Summary})

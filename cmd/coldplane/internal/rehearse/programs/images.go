@@ -19,14 +19,6 @@ import (
 
 var errNoImages = errors.New("it is no image archive with a manifest.json")
 
-// imageOf names the image that has a program.
-func imageOf(program string) string {
-	if strings.HasPrefix(program, "etcd") {
-		return "etcd"
-	}
-	return program
-}
-
 // unpack takes a program out of each of its images in an archive, and returns the new files below dir.
 func unpack(archive, program, dir string) (files []string, err error) {
 	open := func() (io.ReadCloser, error) { return openTar(archive) }
@@ -38,7 +30,7 @@ func unpack(archive, program, dir string) (files []string, err error) {
 		var tag *imagename.Tag // an image that is alone needs none
 		if len(image.RepoTags) > 0 {
 			t, err := imagename.NewTag(image.RepoTags[0])
-			if tag = &t; err != nil || !strings.Contains(path.Base(t.RepositoryStr()), imageOf(program)) {
+			if tag = &t; err != nil || !strings.Contains(path.Base(t.RepositoryStr()), program) {
 				continue
 			}
 		} else if len(images) > 1 {

@@ -32,7 +32,14 @@ type Shelf struct {
 	dirs     []string
 	archives []string
 	found    map[string][]Program
+	lacks    []lack
 	Used     []Program
+}
+
+// A Want is a program of some release. With a zero one, any will do.
+type Want struct {
+	Name    string
+	Release releases.Version
 }
 
 // An Error says which program is lacking, and how to get it.
@@ -50,7 +57,7 @@ func Open(stage *sandbox.Stage, places []string) *Shelf {
 			s.archives = append(s.archives, place)
 			continue
 		}
-		s.dirs = append(s.dirs, place, filepath.Join(place, "bin"))
+		s.dirs = append(s.dirs, Dirs(place)...)
 		for _, e := range entries {
 			if IsArchive(e.Name()) {
 				s.archives = append(s.archives, filepath.Join(place, e.Name()))
@@ -58,6 +65,18 @@ func Open(stage *sandbox.Stage, places []string) *Shelf {
 		}
 	}
 	return s
+}
+
+// Dirs returns where programs are looked for in a directory: there, in bin, and where the releases of Kubernetes and etcd unpack them.
+func Dirs(place string) []string {
+	dirs := []string{place, filepath.Join(place, "bin"), filepath.Join(place, "kubernetes", "server", "bin")}
+	entries, _ := os.ReadDir(place) // an archive has none
+	for _, e := range entries {
+		if strings.HasPrefix(e.Name(), "etcd-v") && !IsArchive(e.Name()) {
+			dirs = append(dirs, filepath.Join(place, e.Name()))
+		}
+	}
+	return dirs
 }
 
 var (
@@ -85,7 +104,8 @@ func (s *Shelf) Get(ctx context.Context, name string, want releases.Version) (Pr
 		}
 	}
 	if best.Path == "" {
-		return best, lacking(name, want, others)
+		s.lacks = append(s.lacks, lack{Want{name, want}, others})
+		return best, s.Lack()
 	}
 	if !slices.Contains(s.Used, best) {
 		s.Used = append(s.Used, best)
@@ -93,22 +113,42 @@ func (s *Shelf) Get(ctx context.Context, name string, want releases.Version) (Pr
 	return best, nil
 }
 
-func lacking(name string, want releases.Version, others []string) error {
-	what, release := name, "your cluster's release"
-	if !want.IsZero() {
-		what, release = fmt.Sprintf("%s %d.%d", name, want.Major, want.Minor), "v"+want.String()
+// A lack is a program that Get has not found.
+type lack struct {
+	Want
+	others []string // the versions that are there
+}
+
+// Lack returns an Error that names all programs that Get has not found, or nil.
+func (s *Shelf) Lack() error {
+	if s.lacks == nil {
+		return nil
 	}
-	if !want.IsZero() && want.Patch == 0 {
-		release = fmt.Sprintf("a v%d.%d release", want.Major, want.Minor)
+	var names, others, archives []string
+	add := func(list *[]string, texts ...string) {
+		for _, text := range texts {
+			if !slices.Contains(*list, text) {
+				*list = append(*list, text)
+			}
+		}
 	}
-	hint := "put it there from the Kubernetes server binaries of " + release
-	if strings.HasPrefix(name, "etcd") {
-		hint = "put it there from etcd's archive of " + release
+	for _, l := range s.lacks {
+		name, archive := l.Name, "the server binaries of Kubernetes"
+		if l.Name == "etcd" {
+			archive = "a release of etcd"
+		}
+		if !l.Release.IsZero() {
+			name, archive = name+" "+l.Release.MinorString(), archive+" "+l.Release.MinorString()
+		}
+		add(&names, name)
+		add(&others, l.others...)
+		add(&archives, archive)
 	}
-	if name != "kubeadm" {
-		hint += fmt.Sprintf(", or save its image on a node: ctr -n k8s.io images export %s.tar IMAGE", imageOf(name))
+	hint := "unpack " + strings.Join(archives, " and ") + " there"
+	if !slices.ContainsFunc(s.lacks, func(l lack) bool { return l.Name == "kubeadm" }) { // which has no image
+		hint += ", or save the images on a node: ctr -n k8s.io images export images.tar IMAGE..."
 	}
-	return &Error{strings.Join(append([]string{"--programs has no " + what}, others...), "; "), hint}
+	return &Error{strings.Join(append([]string{"--programs has no " + strings.Join(names, ", no ")}, others...), "; "), hint}
 }
 
 func (s *Shelf) all(ctx context.Context, name string) ([]Program, error) {
@@ -153,7 +193,7 @@ func (s *Shelf) askVersion(ctx context.Context, p *Program) error {
 		return err
 	}
 	question := "--version"
-	if p.Name == "kubeadm" || imageOf(p.Name) != p.Name {
+	if p.Name == "kubeadm" {
 		question = "version"
 	}
 	answer, err := s.stage.Run(ctx, sandbox.Command{Program: p.Path, Args: []string{question}, Root: root})

@@ -18,9 +18,6 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// ProgramDir is where a program finds itself.
-const ProgramDir = "/.program/"
-
 // A Command is a program with all that it can see.
 type Command struct {
 	Program      string // on the host

@@ -5,7 +5,16 @@
 // The stage starts each program in a bubblewrap sandbox with a root of its own. They share only the stage's loopback network.
 package sandbox
 
-import "os"
+import (
+	"os"
+	"strings"
+)
+
+// ProgramDir is where a program finds itself.
+const ProgramDir = "/.program/"
+
+// Inside reports whether a stage has started this process as one of its programs.
+func Inside() bool { return strings.HasPrefix(os.Args[0], ProgramDir) }
 
 // stageVariable gives the stage the empty directory on which it mounts its scratch space.
 const stageVariable = "COLDPLANE_STAGE"

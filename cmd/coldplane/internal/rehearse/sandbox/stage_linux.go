@@ -19,6 +19,9 @@ import (
 // ErrUnavailable says that this host cannot make a sandbox.
 var ErrUnavailable = errors.New("no sandbox can be made")
 
+// ErrNoBubblewrap is the ErrUnavailable of a host that lacks the program.
+var ErrNoBubblewrap = fmt.Errorf("%w: bwrap is not installed", ErrUnavailable)
+
 // Enclose runs this program with args as the stage, and returns its exit code.
 func Enclose(ctx context.Context, args []string) (code int, err error) {
 	dir, err := os.MkdirTemp("", "coldplane-stage-")
@@ -70,7 +73,7 @@ func Open(l Limits) (*Stage, error) {
 		return nil, fmt.Errorf("%w: the process has no network namespace of its own", ErrUnavailable)
 	}
 	if s.bwrap, err = exec.LookPath("bwrap"); err != nil {
-		return nil, fmt.Errorf("%w: bwrap is not installed", ErrUnavailable)
+		return nil, ErrNoBubblewrap
 	}
 	const inert = unix.MS_NOSUID | unix.MS_NODEV
 	for _, step := range []func() error{
