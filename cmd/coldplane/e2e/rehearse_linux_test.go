@@ -151,7 +151,7 @@ func TestSlowRehearseAProductionBackup(t *testing.T) {
 		t.Errorf("%v: %s", err, text)
 	}
 	expectRehearsal(t, drill(all, "--encryption-config", keyFile(t, key), "--feature-gates=MutatingAdmissionPolicy=true", "--runtime-config=admissionregistration.k8s.io/v1beta1=true"), exitOK,
-		"^PASSED", "Its last write is .* old", "lists 606 objects of 6 types", "A write succeeds", `Accepted gaps - .*kms, in \S+ The secrets \(200\)`, "Not tried .*etcd's own authentication")
+		"^PASSED .* all but 201 of its objects", "Its last write is .* old", "lists 606 objects of 6 types", "A write succeeds", `Accepted gaps - .*kms, in \S+ The secrets \(200\)`, "Not tried .*etcd's own authentication")
 	expectRehearsal(t, drill(all, "--encryption-config", keyFile(t, rand.Text()[:16])), exitFindings, "^FAILED .* cannot decrypt")
 	expectRehearsal(t, drill("--accept=no-crd:orphan.gone.test"), exitUsage, "did you mean no-crd:orphans.gone.test")
 	expectRehearsal(t, drill("--feature-gates=NoSuch=true"), exitUsage, "refuses --feature-gates=NoSuch=true")

@@ -26,6 +26,7 @@ func (d *drill) count(minor int) error {
 			continue
 		}
 		revision, locked := d.db.Store.Current(), d.tellLocked(step, t)
+		d.backup.Unread += locked
 		if locked == t.stats.Live {
 			continue
 		} else if locked > 0 {
@@ -47,8 +48,11 @@ func (d *drill) count(minor int) error {
 			step.doubt("The %s (%d) cannot be listed without their conversion webhook.", t.Name(), t.stats.Live)
 		case statusOf(err) == http.StatusTooManyRequests:
 			step.doubt("The API server is too busy to list the %s.", t.Name())
+		case statusOf(err) == http.StatusNotFound && retired(t.stats, minor):
+			d.omit("The %s (%d), which are left over from an API that no longer exists.", t.Name(), t.stats.Live)
 		case statusOf(err) == http.StatusNotFound:
-			d.tellUnserved(step, t, minor)
+			d.backup.Unread += t.stats.Live - locked
+			d.tellUnserved(step, t)
 		case err != nil:
 			faults = append(faults, fmt.Sprintf("The %s cannot be listed: %v.", t.Name(), err))
 		default:
@@ -91,11 +95,9 @@ func (d *drill) tellLocked(step *Step, t storedType) (total int64) {
 const crdType = "apiextensions.k8s.io/customresourcedefinitions"
 
 // tellUnserved says why the API server does not know a stored type.
-func (d *drill) tellUnserved(step *Step, t storedType, minor int) {
+func (d *drill) tellUnserved(step *Step, t storedType) {
 	what := fmt.Sprintf("The %s (%d)", t.Name(), t.stats.Live)
 	switch {
-	case retired(t.stats, minor):
-		d.omit("%s, which are left over from an API that no longer exists.", what)
 	case !strings.Contains(t.stats.Type, "."): // the keys of a built-in type have no group
 		d.gap(step, gapNotServed+t.Name(), "%s are not served. Pass the API server's --feature-gates and --runtime-config.", what)
 	case d.objects.Has(keysOf(d.objects, crdType) + t.Name()):

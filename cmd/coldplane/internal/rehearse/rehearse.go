@@ -174,7 +174,11 @@ func (r *rehearsal) omit(format string, args ...any) {
 func (r *rehearsal) success(nodes []*node) string {
 	var names, sentences []string
 	for _, b := range r.result.Backups {
-		sentences = append(sentences, b.Path+" restores to a control plane that lists its objects and takes a write.")
+		listed := "its objects"
+		if b.Unread > 0 {
+			listed = fmt.Sprintf("all but %d of its objects", b.Unread)
+		}
+		sentences = append(sentences, fmt.Sprintf("%s restores to a control plane that lists %s and takes a write.", b.Path, listed))
 	}
 	for _, n := range nodes {
 		names = append(names, n.Name)

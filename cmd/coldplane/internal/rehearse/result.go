@@ -64,6 +64,7 @@ type Backup struct {
 	AgeSeconds     int64     `json:"ageSeconds,omitempty"`
 	RestoreSeconds float64   `json:"restoreSeconds,omitempty"` // until the API server answered
 	Types          []Count   `json:"types"`
+	Unread         int64     `json:"unread,omitempty"` // objects that a gap has kept from being listed
 }
 
 // A Count compares coldplane's reader with the API server.
