@@ -18,12 +18,12 @@ func (c *container) checkImage() {
 	if tag, _ := releases.Parse(c.pod.ImageTag()); tag.Compare(program.Release) != 0 {
 		c.omit("%s %s: %s stands in.", c.name, c.pod.ImageTag(), program.Version)
 	}
-	known := official(image, c.name, program.Version)
+	known, advice := official(image, c.name, program.Version), "Check its spelling. Then add a snapshot, or give the program of that very release."
 	if ran := c.before(); ran != nil {
-		known = c.kubeletFields(ran)["image"] == c.kubeletFields(&c.pod.Pod)["image"]
+		known, advice = c.kubeletFields(ran)["image"] == c.kubeletFields(&c.pod.Pod)["image"], "Check that the node can pull it."
 	}
 	if !known {
-		c.gap(c.step, gapImage+image, "The image %s of %s is not known to have run, and only a kubelet can try it.", image, c.name)
+		c.gap(c.step, gapImage+image, "The image %s of %s is not known to have run, and only a kubelet can try it. %s", image, c.name, advice)
 	}
 }
 
