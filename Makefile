@@ -52,10 +52,15 @@ demo: build ## analyze a sample incident
 # `make lint` runs all of vet. The two longest packages go first, so that no core idles at the end.
 SLOW := '^(Test|Fuzz)Slow'
 TEST := $(GO) test -count=1 -vet=off -timeout 30m
+# internal/tools/testenv lists the tests that lack a program or a privilege in this file.
+test: export COLDPLANE_SKIPPED := $(CURDIR)/bin/skipped.txt
 test: ## run the tests that need no root and no real servers
+	@mkdir -p bin && rm -f "$$COLDPLANE_SKIPPED" && touch "$$COLDPLANE_SKIPPED"
 	$(TEST) -skip $(SLOW) ./cmd/coldplane/e2e ./rules ./...
 	cd lab && $(TEST) ./...
 	cd release && $(TEST) ./...
+	@sort -u "$$COLDPLANE_SKIPPED"
+	@echo "not run: the tests named TestSlow..., which make test-slow runs"
 
 test-slow: ## run the other tests
 	$(TEST) -run $(SLOW) -skip '$(SKIP)' $$(grep -rlE --include='*_test.go' '^func (Test|Fuzz)Slow' . | xargs -n 1 dirname | sort -u)

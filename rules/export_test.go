@@ -73,7 +73,7 @@ func exportSummary(t *testing.T, input string) []string {
 }
 
 // The values are those of the .md file beside each archive.
-func TestForeignExports(t *testing.T) {
+func TestSlowForeignExports(t *testing.T) {
 	for name, want := range map[string][]string{
 		"troubleshoot-k3s-2021": {"1 Nodes v1.20.2+k3s1 ready=true", "1 nodes", "6 pods in kube-system", "6 events in default"},
 		"troubleshoot-kubeadm": {"3 Nodes v1.23.5 ready=true", "1 nodes", "15 pods in kube-system", "5 mirror pods", "1 etcd image 3.5.1-0", "1 etcd up restarts=0",

@@ -84,12 +84,18 @@ func TestVerdictIgnoresProseAndNames(t *testing.T) {
 }
 
 func TestSlowVerdictIgnoresProseAndNames(t *testing.T) {
-	var inputs []string
-	for _, pattern := range []string{"lab/*.tar.zst", "real/ha-*.tar.zst", "real/nospace-1*.tar.zst", "field/[ep]*", "cases/[0-9]*"} {
-		more, _ := filepath.Glob(filepath.Join(testenv.Shared(t, "."), pattern))
-		inputs = append(inputs, more...)
-	}
-	verdictIgnoresProseAndNames(t, inputs)
+	t.Run("corpus", func(t *testing.T) {
+		all, _ := filepath.Glob("../testdata/corpus/*")
+		verdictIgnoresProseAndNames(t, slices.DeleteFunc(all, func(file string) bool { return filepath.Ext(file) != "" }))
+	})
+	t.Run("shared", func(t *testing.T) {
+		var inputs []string
+		for _, pattern := range []string{"lab/*.tar.zst", "real/ha-*.tar.zst", "real/nospace-1*.tar.zst", "field/[ep]*", "cases/[0-9]*"} {
+			more, _ := filepath.Glob(filepath.Join(testenv.Shared(t, "."), pattern))
+			inputs = append(inputs, more...)
+		}
+		verdictIgnoresProseAndNames(t, inputs)
+	})
 }
 
 func verdictIgnoresProseAndNames(t *testing.T, inputs []string) {

@@ -64,13 +64,27 @@ func TestOracle(t *testing.T) {
 	}
 }
 
-// TestUntouched: manifests that kubeadm 1.30, 1.35 and 1.37 wrote show no hand
-// edit. The trees lie beside the repository.
+// Manifests that kubeadm wrote in the lab show no hand edit.
 func TestUntouched(t *testing.T) {
-	root := testenv.Shared(t, "real")
-	minors := map[int]bool{}
+	untouchedMinors(t, "../../testdata/corpus/untouched-one", "../../testdata/corpus/untouched-three")
+}
+
+// Neither do those of kubeadm 1.30, 1.35 and 1.37.
+func TestSlowUntouchedReleases(t *testing.T) {
+	var inputs []string
 	for _, name := range []string{"tree-v130", "tree-v135", "tree-single", "tree-ha-merged", "tree-ext-cp1", "tree-pki-ecdsa"} {
-		set, err := bundle.Open(t.Context(), []string{filepath.Join(root, name+".tar.zst")}, bundle.Options{SpoolDir: t.TempDir()})
+		inputs = append(inputs, testenv.Shared(t, "real/"+name+".tar.zst"))
+	}
+	if minors := untouchedMinors(t, inputs...); len(minors) < 3 {
+		t.Errorf("minors %v", minors)
+	}
+}
+
+// untouchedMinors fails for each hand edit in the inputs, and returns the versions that it compared.
+func untouchedMinors(t *testing.T, inputs ...string) map[int]bool {
+	minors := map[int]bool{}
+	for _, name := range inputs {
+		set, err := bundle.Open(t.Context(), []string{name}, bundle.Options{SpoolDir: t.TempDir()})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -93,7 +107,5 @@ func TestUntouched(t *testing.T) {
 		}
 		set.Close()
 	}
-	if len(minors) < 3 {
-		t.Errorf("minors %v", minors)
-	}
+	return minors
 }

@@ -32,8 +32,8 @@ type truth struct {
 	Scheduled       *int64            `json:"scheduled_compact"`
 }
 
-// TestTruth compares every figure of the reference counts beside the real cases.
-func TestTruth(t *testing.T) {
+// TestSlowTruth compares every figure of the reference counts beside the real cases.
+func TestSlowTruth(t *testing.T) {
 	realDir := testenv.Shared(t, "real")
 	list, _ := filepath.Glob(filepath.Join(realDir, "*.truth.json"))
 	if len(list) == 0 {

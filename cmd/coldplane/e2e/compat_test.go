@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"coldplane/cmd/coldplane/internal/cli"
-	"coldplane/internal/tools/testenv"
 	"coldplane/report"
 	"coldplane/report/formats"
 )
@@ -23,39 +22,43 @@ const releasedDir = "../../../testdata/released"
 
 var releases = []string{"000f777", "c12b6eab", "682703d5"}
 
-// forStored runs a test on each directory of files that a release wrote: ours, and those that
-// users stored. file returns the path of a name in it, or "" if that release has none.
+// storedDir has what each release wrote about a cluster that ran.
+const storedDir = "../../../testdata/stored"
+
+// forStored runs a test on each directory of files that a release wrote. file returns the path
+// of a name in it, or "" if that release has none.
 func forStored(t *testing.T, test func(t *testing.T, file func(name string) string)) {
-	run := func(name string, dir func(*testing.T) string) {
-		t.Run(name, func(t *testing.T) {
+	dirs, err := filepath.Glob(filepath.Join(storedDir, "*", "flags.txt"))
+	if err != nil || len(dirs) < 5 {
+		t.Fatalf("the stored releases are %q (%v)", dirs, err)
+	}
+	for i := range dirs {
+		dirs[i] = filepath.Dir(dirs[i])
+	}
+	for _, release := range releases {
+		dirs = append(dirs, filepath.Join(releasedDir, release))
+	}
+	for _, dir := range dirs {
+		t.Run(filepath.Base(filepath.Dir(dir))+"/"+filepath.Base(dir), func(t *testing.T) {
 			t.Parallel()
-			dir := dir(t)
 			test(t, func(name string) string {
-				if _, err := os.Stat(filepath.Join(dir, name)); err != nil {
+				path := filepath.Join(dir, name)
+				// That release's report is about the first release's bundle. TestCompatLiveBundle reads its own.
+				if path == filepath.Join(storedDir, "682703d5", "bundle.tar.zst") {
+					return filepath.Join(storedDir, "000f777", name)
+				}
+				if _, err := os.Stat(path); err != nil {
 					return ""
 				}
-				return filepath.Join(dir, name)
+				return path
 			})
 		})
 	}
-	for _, release := range releases {
-		run(release, func(*testing.T) string { return filepath.Join(releasedDir, release) })
-	}
-	for _, dir := range []string{"compat", "compat/c12b6eab"} {
-		run("shared/"+dir, func(t *testing.T) string { return testenv.Shared(t, dir) })
-	}
-	t.Run("shared/compat/682703d5", func(t *testing.T) {
-		t.Parallel()
-		dir := testenv.Shared(t, "compat/682703d5")
-		// Its report is about the first release's bundle. TestCompatLiveBundle reads its own.
-		files := map[string]string{"flags.txt": dir + "/flags.txt", "report.json": dir + "/report.json", "bundle.tar.zst": filepath.Join(dir, "../bundle.tar.zst")}
-		test(t, func(name string) string { return files[name] })
-	})
 }
 
 // A live collection of a healthy node is read whole.
 func TestCompatLiveBundle(t *testing.T) {
-	dir := testenv.Shared(t, "compat/682703d5")
+	dir := filepath.Join(storedDir, "682703d5")
 	stored := filepath.Join(dir, "bundle.tar.zst")
 	code, out, errs := command(t, "analyze", stored, "-o", "json")
 	r := parseReport(t, []byte(out))

@@ -30,6 +30,9 @@ var compatFacts = map[string]reflect.Type{
 	report.FactCluster:      reflect.TypeFor[report.Cluster](),
 	report.FactTexts:        reflect.TypeFor[[]report.LogText](),
 	report.FactNeeds:        reflect.TypeFor[[]report.Need](),
+	report.FactStates:       reflect.TypeFor[[]report.Lane](),
+	report.FactIncidents:    reflect.TypeFor[[]report.Outage](),
+	report.FactCaseFile:     reflect.TypeFor[report.CaseFile](),
 	report.FactSeries:       reflect.TypeFor[[]report.Series](),
 }
 

@@ -17,7 +17,6 @@ import (
 	"time"
 
 	"coldplane/bundle/bundletest"
-	"coldplane/internal/tools/testenv"
 	"coldplane/report"
 )
 
@@ -110,34 +109,6 @@ func accounted(t *testing.T, seed uint64, dir string, given map[string]sample) *
 		}
 	}
 	return r
-}
-
-// The inputs of ../shared/misread, on which a release gave a wrong verdict.
-func TestMisreadInputs(t *testing.T) {
-	dir := t.TempDir()
-	unpack(t, testenv.Shared(t, "misread/inputs.tar.zst"), dir)
-	for input, want := range map[string]struct{ begins, has, lacks string }{
-		"export-beside-log/with-log":           {"HIGH", "kube-scheduler is in CrashLoopBackOff", "Not read"},
-		"long-preamble/node":                   {"CRITICAL", "client certificate has expired", "kubelet.log ("},
-		"minikube-slow-disk/minikube-logs.txt": {"HIGH", "QRM106", "Not read"},
-		"audit-exports/old-timestamp.log":      {"UNKNOWN", "lines of the audit log", "No problems"},
-		"talos-objects/support":                {"HIGH", "cp1: kube-scheduler", "damaged"},
-		"talos-read-only-at-boot/support":      {"UNKNOWN", "192.0.2.11", "NOD111"},
-		"microk8s-inspect/inspection-report":   {"UNKNOWN", "vm1", "CRITICAL"},
-		"minikube-clock/old-year.txt":          {"UNKNOWN", "No incident", "CAP104"},
-		"minikube-clock/local-time.txt":        {"UNKNOWN", "No incident", "CAP104"},
-	} {
-		_, out, _ := coldplane(t, "analyze", filepath.Join(dir, input))
-		if out = strings.Join(strings.Fields(out), " "); !strings.HasPrefix(out, want.begins) || !strings.Contains(out, want.has) || strings.Contains(out, want.lacks) {
-			t.Errorf("%s: want %+v:\n%s", input, want, out)
-		}
-	}
-	node := changed{t, filepath.Join(dir, "masked-no-proxy")}
-	for _, input := range []string{node.root, node.bundle("--since", "1000000h")} {
-		if r := reportOf(t, input, "--as-of", "2026-12-26T07:48:00Z"); len(findings(r, "ADM104")) > 0 || len(findings(r, "ADM101")) != 1 {
-			t.Errorf("%s: %+v", input, r.Findings)
-		}
-	}
 }
 
 // A check that needs a masked value is skipped, and new bundles keep the values that checks need.

@@ -1,7 +1,6 @@
 package e2e
 
 import (
-	"path/filepath"
 	"strings"
 	"testing"
 
@@ -37,26 +36,24 @@ func TestFilesAlone(t *testing.T) {
 	}
 }
 
+func expectFirstWord(t *testing.T, code int, begins, has string, args ...string) {
+	t.Helper()
+	got, out, _ := coldplane(t, append([]string{"analyze"}, args...)...)
+	headline, _, _ := strings.Cut(strings.Join(strings.Fields(out), " "), "Control plane:")
+	if got != code || !strings.HasPrefix(headline, begins) || !strings.Contains(headline, has) {
+		t.Errorf("%s: exit %d: %s", args[0], got, headline)
+	}
+}
+
+func TestStoppedK3sIsCritical(t *testing.T) {
+	expectFirstWord(t, exitFindings, "CRITICAL", "k3s.service is enabled but stopped", rancherCluster(t, "k3s-stopped").dir, "--as-of", "2026-12-26T09:35:00Z")
+}
+
 // Real inputs on which a release had the first word wrong, in either direction.
 func TestSlowFirstWord(t *testing.T) {
-	plans := t.TempDir()
-	unpack(t, testenv.Shared(t, "plans/roots.tar.zst"), plans)
 	shared := func(name string) string { return testenv.Shared(t, name+".tar.zst") }
-	for _, c := range []struct {
-		args        []string
-		begins, has string
-		code        int
-	}{
-		{[]string{shared("faults/harmless-authorization-config")}, "OK", "", exitOK},
-		{[]string{shared("faults/harmless-three-rolling-restart")}, "OK", "", exitOK},
-		{[]string{shared("threads/e21-talos-ntp-blocked")}, "HIGH", "waiting for time sync", 1},
-		{[]string{shared("threads/e23-k0s-wal-cut-by-full-disk")}, "CRITICAL", "[DIR105", 1},
-		{[]string{filepath.Join(plans, "k3s-stopped"), "--as-of", "2026-12-26T09:35:00Z"}, "CRITICAL", "k3s.service is enabled but stopped", 1},
-	} {
-		code, out, _ := coldplane(t, append([]string{"analyze"}, c.args...)...)
-		headline, _, _ := strings.Cut(strings.Join(strings.Fields(out), " "), "Control plane:")
-		if code != c.code || !strings.HasPrefix(headline, c.begins) || !strings.Contains(headline, c.has) {
-			t.Errorf("%s: exit %d: %s", c.args[0], code, headline)
-		}
-	}
+	expectFirstWord(t, exitOK, "OK", "", shared("faults/harmless-authorization-config"))
+	expectFirstWord(t, exitOK, "OK", "", shared("faults/harmless-three-rolling-restart"))
+	expectFirstWord(t, exitFindings, "HIGH", "waiting for time sync", shared("threads/e21-talos-ntp-blocked"))
+	expectFirstWord(t, exitFindings, "CRITICAL", "[DIR105", shared("threads/e23-k0s-wal-cut-by-full-disk"))
 }

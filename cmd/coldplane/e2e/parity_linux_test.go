@@ -83,31 +83,45 @@ func unpackFile(full string, h *tar.Header, r io.Reader) error {
 	return os.Chtimes(full, h.ModTime, h.ModTime)
 }
 
-// realCases are the real clusters' archives by name, with the moment of their
-// collection. Some by default, all with COLDPLANE_TORTURE=full.
-func realCases(t *testing.T, some ...string) map[string]string {
-	t.Helper()
+// forRealClusters runs a test on a copy of each cluster with unscrubbed databases, and gives it the
+// moment of the collection: on the sample, and on acceptance cases.
+func forRealClusters(t *testing.T, some []string, test func(t *testing.T, dir, now string)) {
+	t.Run("sample", func(t *testing.T) { test(t, copyOfSample(t, "."), sampleCollected) })
+	t.Run("shared", func(t *testing.T) { forSharedClusters(t, some, test) })
+}
+
+// forSharedClusters takes the named acceptance cases, or all with COLDPLANE_TORTURE=full.
+func forSharedClusters(t *testing.T, some []string, test func(t *testing.T, dir, now string)) {
 	all, err := filepath.Glob(testenv.Shared(t, "real") + "/*.tar.zst")
 	if err != nil || len(all) == 0 {
 		t.Fatal("no real clusters", err)
 	}
-	out := map[string]string{}
 	for _, p := range all {
 		name := strings.TrimSuffix(filepath.Base(p), ".tar.zst")
 		if os.Getenv(torture.ScaleVar) != "full" && !slices.Contains(some, name) {
 			continue
 		}
-		b, err := os.ReadFile(strings.TrimSuffix(p, ".tar.zst") + ".expected.json")
-		if err != nil {
-			t.Fatal(err)
-		}
-		var x struct{ Now string }
-		if err := json.Unmarshal(b, &x); err != nil {
-			t.Fatal(err)
-		}
-		out[p] = x.Now
+		t.Run(name, func(t *testing.T) {
+			var expected struct{ Now string }
+			if err := json.Unmarshal(readFile(t, strings.TrimSuffix(p, ".tar.zst")+".expected.json"), &expected); err != nil {
+				t.Fatal(err)
+			}
+			dir := filepath.Join(t.TempDir(), "in")
+			unpack(t, p, dir)
+			test(t, dir, expected.Now)
+		})
 	}
-	return out
+}
+
+const sampleCollected = "2026-05-12T09:30:00Z"
+
+func copyOfSample(t *testing.T, part string) string {
+	t.Helper()
+	dir := filepath.Join(t.TempDir(), "in")
+	if err := os.CopyFS(dir, os.DirFS(filepath.Join(sampleDir, part))); err != nil {
+		t.Fatal(err)
+	}
+	return dir
 }
 
 // aboutOriginal removes the one thing that is said of a scrubbed copy itself.
@@ -160,9 +174,7 @@ func TestSlowScrubbedVerdicts(t *testing.T) {
 	if testing.Short() {
 		t.Skip("analyzes real clusters twice")
 	}
-	for p, now := range realCases(t, "baseline-single", "ha-one-down", "corrupt-02-leaf-page-header", "encryption-aescbc", "ns-deleted-restored") {
-		dir := filepath.Join(t.TempDir(), "in")
-		unpack(t, p, dir)
+	forRealClusters(t, []string{"baseline-single", "ha-one-down", "corrupt-02-leaf-page-header", "encryption-aescbc", "ns-deleted-restored"}, func(t *testing.T, dir, now string) {
 		raw := verdicts(t, now, dir)
 		err := filepath.WalkDir(dir, func(f string, d os.DirEntry, err error) error {
 			if err != nil || !d.Type().IsRegular() || d.Name() != "db" && !strings.HasSuffix(d.Name(), ".db") {
@@ -184,36 +196,52 @@ func TestSlowScrubbedVerdicts(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		sameVerdicts(t, filepath.Base(p), raw, verdicts(t, now, dir), func(id, x, y string) bool {
+		sameVerdicts(t, t.Name(), raw, verdicts(t, now, dir), func(id, x, y string) bool {
 			// The damage is told of what is left of the page, which is less.
 			return strings.HasPrefix(id, "DIR105") && x != "" && y != ""
 		})
+	})
+}
+
+func TestStructureSaysLess(t *testing.T) {
+	dir := copyOfSample(t, "nodes/cp2")
+	// With the log, a finding counts the members that are known to be up, and only objects show this one.
+	if err := os.RemoveAll(filepath.Join(dir, "var/log")); err != nil {
+		t.Fatal(err)
 	}
+	structureSaysLess(t, dir, sampleCollected)
+}
+
+func TestSlowStructureSaysLess(t *testing.T) {
+	forSharedClusters(t, []string{"certs-expired-live"}, func(t *testing.T, dir, now string) {
+		if code, _, _ := coldplane(t, "scrub", "-q", filepath.Join(dir, "var/lib/etcd/member/snap/db"), "-"); code != exitOK {
+			t.Skip("the case has no database that can be scrubbed")
+		}
+		structureSaysLess(t, dir, now)
+	})
 }
 
 // Where only the structure of a database is left, less is said of it and nothing
 // else: an object that was overwritten is no object that says nothing.
-func TestStructureSaysLess(t *testing.T) {
-	for p, now := range realCases(t, "certs-expired-live") {
-		dir := filepath.Join(t.TempDir(), "in")
-		unpack(t, p, dir)
-		db := filepath.Join(dir, "var/lib/etcd/member/snap/db")
-		fi, err := os.Stat(db)
-		if err != nil {
-			continue
-		}
-		raw := verdicts(t, now, dir)
-		if code, _, errs := coldplane(t, "scrub", "-q", "--level", "structure", db, db+".scrubbed"); code != 0 {
-			t.Logf("%s stays as it is: %s", p, errs)
-			continue
-		}
-		if err := errors.Join(os.Rename(db+".scrubbed", db), os.Chmod(db, fi.Mode().Perm()), os.Chtimes(db, fi.ModTime(), fi.ModTime())); err != nil {
-			t.Fatal(err)
-		}
-		sameVerdicts(t, filepath.Base(p), raw, verdicts(t, now, dir), func(id, before, after string) bool {
-			return after == "" || before != "" && strings.Contains(id, " info ")
-		})
+func structureSaysLess(t *testing.T, dir, now string) {
+	db := filepath.Join(dir, "var/lib/etcd/member/snap/db")
+	fi, err := os.Stat(db)
+	if err != nil {
+		t.Fatal(err)
 	}
+	raw := verdicts(t, now, dir)
+	if code, _, errs := coldplane(t, "scrub", "-q", "--level", "structure", db, db+".scrubbed"); code != 0 {
+		t.Fatal(errs)
+	}
+	if err := errors.Join(os.Rename(db+".scrubbed", db), os.Chmod(db, fi.Mode().Perm()), os.Chtimes(db, fi.ModTime(), fi.ModTime())); err != nil {
+		t.Fatal(err)
+	}
+	sameVerdicts(t, "structure", raw, verdicts(t, now, dir), func(id, before, after string) bool {
+		if after == "" {
+			return true
+		}
+		return before != "" && strings.Contains(id, " info ")
+	})
 }
 
 // What a bundle says is what the node says from which it was collected; the
@@ -225,9 +253,7 @@ func TestSlowBundlesSayWhatTheirNodesSay(t *testing.T) {
 	if testing.Short() {
 		t.Skip("collects real clusters")
 	}
-	for p, now := range realCases(t, "ha-one-down", "kubelet-healthy", "certs-expired-live", "corrupt-04-one-meta-page", "corrupt-06-db-truncated", "ns-deleted-restored") {
-		dir := filepath.Join(t.TempDir(), "in")
-		unpack(t, p, dir)
+	forRealClusters(t, []string{"ha-one-down", "kubelet-healthy", "certs-expired-live", "corrupt-04-one-meta-page", "corrupt-06-db-truncated", "ns-deleted-restored"}, func(t *testing.T, dir, now string) {
 		roots, _ := filepath.Glob(filepath.Join(dir, "nodes", "*"))
 		if len(roots) == 0 {
 			roots = []string{dir}
@@ -252,19 +278,19 @@ func TestSlowBundlesSayWhatTheirNodesSay(t *testing.T) {
 			}
 			bundles = append(bundles, out)
 		}
-		sameVerdicts(t, filepath.Base(p), verdicts(t, now, dir), verdicts(t, now, bundles...), func(id, _, _ string) bool {
+		sameVerdicts(t, t.Name(), verdicts(t, now, dir), verdicts(t, now, bundles...), func(id, _, _ string) bool {
 			// A bundle holds kubeadm's configuration, taken out of the database, and
 			// Secrets whose data were overwritten.
 			return strings.HasPrefix(id, "BUN101") || strings.HasPrefix(id, "BUN103")
 		})
 		a, b := story(t, now, dir), story(t, now, bundles...)
 		if len(a) < 5 {
-			t.Errorf("%s: a story of %d lines compares nothing", filepath.Base(p), len(a))
+			t.Errorf("%s: a story of %d lines compares nothing", t.Name(), len(a))
 		}
 		if d := cmp.Diff(a, b); d != "" {
-			t.Errorf("%s: the bundles tell another story than their nodes (- nodes, + bundles):\n%s", filepath.Base(p), d)
+			t.Errorf("%s: the bundles tell another story than their nodes (- nodes, + bundles):\n%s", t.Name(), d)
 		}
-	}
+	})
 }
 
 // story is what a reader sees first: the verdict with its headline and chain, and

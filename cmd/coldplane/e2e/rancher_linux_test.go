@@ -36,11 +36,9 @@ type rancherNodes struct {
 
 func rancherCluster(t *testing.T, name string) rancherNodes {
 	t.Helper()
-	dir := t.TempDir()
-	if out, err := exec.CommandContext(t.Context(), "tar", "-C", dir, "--wildcards", "-xf", testenv.Shared(t, "plans/roots.tar.zst"), "*"+name+"/*").CombinedOutput(); err != nil {
-		testenv.Missing(t, "needs tar with zstd: %s", out)
-	}
-	return rancherNodes{t, filepath.Join(dir, name)}
+	dir := filepath.Join(t.TempDir(), name)
+	unpack(t, "../../../testdata/rancher/roots/"+name+".tar.zst", dir)
+	return rancherNodes{t, dir}
 }
 
 func (c rancherNodes) must(err error) {
@@ -191,13 +189,13 @@ start) echo "systemctl $*"; cat "$ROOT"/etc/rancher/*/config.yaml.d/* 2>/dev/nul
 	return strings.ReplaceAll(string(out), root, ""), err == nil
 }
 
-func TestSlowRancherRestoreOnAJoinedServer(t *testing.T) {
+func TestRancherRestoreOnAJoinedServer(t *testing.T) {
 	c := rancherCluster(t, "rke2-restore")
 	expectText(t, c.plan(c.analyze()), `# on cp2\n[^#]*set_aside \S+/db/etcd [^#]*rke2 server --cluster-reset --cluster-reset-restore-path=\S+cp2-\d+ --etcd-s3=false --server= &&\n`+
 		`.*# on cp1\n[^#]*server: https://10\.0\.0\.12:9345[^#]*set_aside.*# on cp3\n[^#]*server: https://10\.0\.0\.12:9345`, "")
 }
 
-func TestSlowRancherRestorePrefersTheFirstServer(t *testing.T) {
+func TestRancherRestorePrefersTheFirstServer(t *testing.T) {
 	c := rancherCluster(t, "rke2-first")
 	expectText(t, c.plan(c.analyze()), `^Restore etcd from \S+cp1-\d+\n`, `--server=|config\.yaml\.d`)
 
@@ -236,7 +234,7 @@ func TestSlowRancherCompressedSnapshot(t *testing.T) {
 }
 
 // The first step stops the plan for whatever the restore would find out too late.
-func TestSlowRancherRestorePreconditions(t *testing.T) {
+func TestRancherRestorePreconditions(t *testing.T) {
 	const snapshot = "cp1/" + rke2Server + "db/snapshots/etcd-snapshot-new.zip"
 	const config = "cp1/etc/rancher/rke2/config.yaml"
 	for want, change := range map[string]func(rancherNodes){
@@ -280,7 +278,7 @@ func TestSlowRancherPrefersAValidChecksum(t *testing.T) {
 	c.refused("No snapshot on the servers has a checksum")
 }
 
-func TestSlowRancherResetKeepsTheUnitsArguments(t *testing.T) {
+func TestRancherResetKeepsTheUnitsArguments(t *testing.T) {
 	c := rancherCluster(t, "rawcopy")
 	expectText(t, c.plan(c.analyze()), `k3s server --cluster-reset [^\n]* --node-ip 10\.0\.0\.11 --node-name cp1 --secrets-encryption &&\n`, "")
 
@@ -406,7 +404,7 @@ func TestSlowRancherStopsOnlyTheControlPlane(t *testing.T) {
 		`# on cp3\n`+guarded+`\{ test [^\n]*-lname '/data/rke2/server/db/etcd/member/\*'[^#]*set_aside /data/rke2/`, `/var/lib/rancher`)
 }
 
-func TestSlowRancherMovesNoDataThatIsInUse(t *testing.T) {
+func TestRancherMovesNoDataThatIsInUse(t *testing.T) {
 	c := rancherCluster(t, "rke2-first")
 	r, fds := c.analyze(), filepath.Join(c.dir, "cp2/proc/7/fd")
 	c.must(os.MkdirAll(fds, 0o700))
@@ -417,7 +415,7 @@ func TestSlowRancherMovesNoDataThatIsInUse(t *testing.T) {
 	}
 }
 
-func TestSlowRancherResetsToTheSurvivor(t *testing.T) {
+func TestRancherResetsToTheSurvivor(t *testing.T) {
 	c := rancherCluster(t, "k3s-replace")
 	const db = k3sServer + "db/etcd/member/snap/db"
 	c.put("cp1/"+db, string(readFile(t, filepath.Join(c.dir, "cp3", db))), time.Minute)
@@ -436,7 +434,7 @@ func TestSlowRancherAgent(t *testing.T) {
 	expectText(t, fmt.Sprint(r.Findings), "", `-u rke2-server|status rke2-server`)
 }
 
-func TestSlowRancherReplaceChecksEtcdctlAndQuorum(t *testing.T) {
+func TestRancherReplaceChecksEtcdctlAndQuorum(t *testing.T) {
 	c := rancherCluster(t, "k3s-replace")
 	r := c.analyze()
 	expectText(t, c.plan(r), `^Replace .*\n# on cp1\n[^#]*type -P etcdctl.*endpoint health --cluster[^\n]*-e //10\.0\.0\.11: -e //10\.0\.0\.12:\)" -ge 2.*checked=passed.*systemctl stop k3s.*member remove`, "")
@@ -456,10 +454,7 @@ func TestSlowRancherThreads(t *testing.T) {
 func TestKubeadmRestoresTheVerifiedSnapshot(t *testing.T) {
 	c := rancherNodes{t, t.TempDir()}
 	const node = "cp1"
-	c.must(os.Mkdir(filepath.Join(c.dir, node), 0o700))
-	if out, err := exec.CommandContext(t.Context(), "tar", "-C", filepath.Join(c.dir, node), "-xf", "../../../testdata/corpus/corrupt-database/cp1.tar.zst").CombinedOutput(); err != nil {
-		testenv.Missing(t, "needs tar with zstd: %s", out)
-	}
+	unpack(t, corpusDir+"/corrupt-database/cp1.tar.zst", filepath.Join(c.dir, node))
 	c.remove(node + "/coldplane")                                                // a root, not an altered bundle
 	c.put(node+"/var/lib/etcd/member/snap/db", strings.Repeat("\x00", 1<<16), 0) // nothing to rescue
 	plan := func() string { return advice(t, "", c.dir) }

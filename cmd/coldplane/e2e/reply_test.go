@@ -1,13 +1,13 @@
 package e2e
 
 import (
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 	"time"
 
 	"coldplane/analyze/analyzetest"
+	"coldplane/internal/tools/testenv"
 )
 
 // An answer is what a command must and must not print, however its lines are wrapped.
@@ -137,11 +137,8 @@ func TestReplyFromSavedEtcdctl(t *testing.T) {
 	answer{has: []string{"no etcd database found"}}.check(t, "etcd", "top", dir)
 }
 
-func TestReplyToOtherToolsBundles(t *testing.T) {
-	const dir = "../../../../shared/foreign/"
-	if _, err := os.Stat(dir); err != nil {
-		t.Skip(err)
-	}
+func TestSlowReplyToOtherToolsBundles(t *testing.T) {
+	dir := testenv.Shared(t, "foreign") + "/"
 	wrong := []string{"etcd reads its configuration", "etcd reads its settings", "-sha256-", "coldplane collect", "one member at a time"}
 	answer{[]string{"Update OpenShift", "etcd/logs/current.log:82"}, wrong}.check(t, "analyze", dir+"must-gather-metal.tar.zst")
 	answer{[]string{"add a must-gather"}, wrong}.check(t, "analyze", dir+"insights.tar.zst")

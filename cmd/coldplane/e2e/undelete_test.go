@@ -141,7 +141,7 @@ func TestGetSeesWhatUndeleteSees(t *testing.T) {
 	}
 }
 
-func TestUndeleteFromARealDataDirectory(t *testing.T) {
+func TestSlowUndeleteFromARealDataDirectory(t *testing.T) {
 	dir := extractShared(t, "ns-deleted-restored", "var/lib/etcd")
 	code, out, errs := storeCommand(t, "undelete", dir, "-A")
 	if code != exitOK || !strings.Contains(out, "\nkind: Deployment\n") || !strings.Contains(errs, "Left out: 4 Secrets") {
@@ -155,8 +155,9 @@ func TestUndeleteFromARealDataDirectory(t *testing.T) {
 }
 
 func TestUndeleteExportsNoSecretThatExists(t *testing.T) {
-	file := filepath.Join(t.TempDir(), "secrets.yaml")
-	code, _, errs := storeCommand(t, "undelete", "secrets", testenv.Shared(t, "real/encryption-aescbc.tar.zst"), "-A", "--include-secrets", "--out", file)
+	inDeletionDir(t)
+	const file = "secrets.yaml"
+	code, _, errs := storeCommand(t, "undelete", "secrets", "before.db", "-A", "--include-secrets", "--out", file)
 	if _, err := os.Stat(file); code != exitOK || err == nil || !strings.Contains(errs, "none is deleted") {
 		t.Errorf("exit code %d, %v:\n%s", code, err, errs)
 	}
@@ -196,6 +197,10 @@ func extractShared(t *testing.T, incident, path string) string {
 }
 
 func TestAnalyzePointsToUndelete(t *testing.T) {
-	_, out, _ := command(t, "analyze", extractShared(t, "ns-deleted-restored", "var/lib/etcd"))
-	expectText(t, strings.Join(strings.Fields(out), " "), `INFO ADM406 Namespace payments was deleted\..*data directory now.*coldplane undelete`, `\[ADM406`)
+	db, err := storetest.Build(deletionSpec)
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, out, _ := command(t, "analyze", attachment(t, "var/lib/etcd/member/snap/db", string(db)), "--as-of", "2026-05-02T00:10:00Z")
+	expectText(t, strings.Join(strings.Fields(out), " "), `INFO ADM406 Namespace shop was deleted.*data directory now.*coldplane undelete`, `\[ADM406`)
 }

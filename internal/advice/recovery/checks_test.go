@@ -124,21 +124,52 @@ func TestChecksThatPassAloneAreFound(t *testing.T) {
 	}
 }
 
+const kubeVIP = `apiVersion: v1
+kind: Pod
+metadata: {name: kube-vip, namespace: kube-system}
+spec:
+  hostNetwork: true
+  containers:
+  - {name: kube-vip, image: "ghcr.io/kube-vip/kube-vip:v1.0.1", args: [manager], volumeMounts: [{name: admin, mountPath: /etc/kubernetes/admin.conf}]}
+  volumes: [{name: admin, hostPath: {path: /etc/kubernetes/admin.conf}}]
+`
+
+// Incidents of the lab, edited to be as other nodes are.
 func TestPlansOnRealNodes(t *testing.T) {
-	for input, want := range map[string][]string{
-		"etcd-image-3.6.4":      {"coldplane snapshot restore"},
-		"crio-damaged-database": {"coldplane snapshot restore"},
-		"damaged-database":      {"hash coldplane crictl", "creationTimestamp"},
-		"kube-vip-certificates": {"io.kubernetes.pod.name=kube-vip-cp1", "--server https://10.77.0.11:6443"},
-		"kube-vip-binding":      {"super-admin.conf --server https://10.77.0.11:6443 create"},
-		"etcd-on-ipv6-loopback": {"--endpoints='https://[::1]:2379'", "metadata.uid"},
-		"instance-config":       {"/var/lib/kubelet/config.yaml"},
-		"workload-named-etcd":   {`io.kubernetes.pod.name=$c-cp1`},
-		"toml-comment":          {`pause:3.10.1" # our mirror`},
+	const manifests, kubelet = "etc/kubernetes/manifests/", "var/lib/kubelet/"
+	type edit struct{ file, old, new string } // without old, it writes the file
+	for name, c := range map[string]struct {
+		incident string
+		edits    []edit
+		want     []string
+	}{
+		"image without etcdutl": {"corrupt-database", []edit{{manifests + "etcd.yaml", "etcd:3.6.5-0", "etcd:3.6.4-0"}}, []string{"coldplane snapshot restore"}},
+		"CRI-O": {"corrupt-database", []edit{
+			{"crictl/version.json", `"containerd"`, `"cri-o"`},
+			{"etc/crictl.yaml", "containerd/containerd.sock", "crio/crio.sock"},
+			{kubelet + "config.yaml", "containerd/containerd.sock", "crio/crio.sock"},
+		}, []string{"coldplane snapshot restore"}},
+		"tools first":               {"corrupt-database", nil, []string{"hash coldplane crictl", "creationTimestamp"}},
+		"kube-vip and certificates": {"certificates-expired", []edit{{manifests + "kube-vip.yaml", "", kubeVIP}}, []string{"io.kubernetes.pod.name=kube-vip-cp1", "--server https://10.77.0.11:6443"}},
+		"kube-vip and the binding":  {"admins-binding-deleted", []edit{{manifests + "kube-vip.yaml", "", kubeVIP}}, []string{"super-admin.conf --server https://10.77.0.11:6443 create"}},
+		"etcd on IPv6's loopback": {"nospace", []edit{
+			{manifests + "etcd.yaml", "https://127.0.0.1:2379", "https://[::1]:2379"},
+			{manifests + "kube-apiserver.yaml", "https://127.0.0.1:2379", "https://[::1]:2379"},
+		}, []string{"--endpoints='https://[::1]:2379'", "metadata.uid"}},
+		"only the static pod named etcd": {"nospace", nil, []string{`io.kubernetes.pod.name=$c-cp1`}},
+		"comment after a TOML value":     {"containerd-2-sandbox-image", []edit{{"etc/containerd/config.toml", "'\n", "' # our mirror\n"}}, []string{` # our mirror`}},
 	} {
-		t.Run(input, func(t *testing.T) {
+		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			r := analyzed(t, time.Time{}, testenv.Shared(t, "nodes/inputs/"+input+".tar.zst"))
+			root := unpacked(t, testdata+"corpus/"+c.incident+"/cp1.tar.zst")
+			for _, e := range c.edits {
+				if e.old == "" {
+					writeIn(t, root, e.file, e.new)
+				} else {
+					replaceIn(t, filepath.Join(root, e.file), e.old, e.new)
+				}
+			}
+			r := analyzed(t, time.Time{}, root)
 			if r.Recovery == nil {
 				t.Fatal("no plan")
 			}
@@ -146,7 +177,7 @@ func TestPlansOnRealNodes(t *testing.T) {
 			for _, s := range r.Recovery.Steps {
 				all += s.Command + "\n" + s.Check + "\n"
 			}
-			for _, text := range want {
+			for _, text := range c.want {
 				if !strings.Contains(all, text) {
 					t.Errorf("the plan lacks %s:\n%s", text, all)
 				}
@@ -193,7 +224,7 @@ func TestLastCheckNamesACauseWithoutAPlan(t *testing.T) {
 	}
 }
 
-func TestFirstStepFitsTheIncident(t *testing.T) {
+func TestSlowFirstStepFitsTheIncident(t *testing.T) {
 	for _, c := range []struct {
 		inputs    []string
 		want, not string

@@ -75,7 +75,7 @@ func TestUnknownIntentIsAChoice(t *testing.T) {
 	expectAdvice(t, r, "use-data-dir", `Confirm that.*Stop etcd.*Mount /data/etcd .*--etcd-data-dir /data/etcd`, "")
 }
 
-func TestAbandonedMembersAreStoppedFirst(t *testing.T) {
+func TestSlowAbandonedMembersAreStoppedFirst(t *testing.T) {
 	r := analyzed(t, time.Time{}, testenv.Shared(t, "faults4/three-forced-then-peers-return.tar.zst"))
 	expectAdvice(t, r, "finish-new-cluster", `cp2: Stop etcd.*cp3: Stop etcd.*cp1: Edit .*member add cp2 .*member add cp3 `, "")
 	if last := r.Verdict.Do[len(r.Verdict.Do)-1].Check; strings.Count(last, "--server") != 3 {

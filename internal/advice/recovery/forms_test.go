@@ -78,7 +78,7 @@ func shellCheck(t *testing.T, name, script string) {
 
 func TestSlowScriptsOfRancherSayThatTheyAreUntested(t *testing.T) {
 	for _, name := range []string{"k3s-etcd-corrupt", "k3s-quorum-lost", "k3s-three-first-corrupt", "rke2-apiserver-arg-typo"} {
-		script, err := runbook.Script(analyzed(t, time.Time{}, testenv.Shared(t, "k3s/"+name+".tar.zst")))
+		script, err := runbook.Script(analyzed(t, time.Time{}, testdata+"rancher/"+name+".tar.zst"))
 		if head, _, _ := strings.Cut(script, "\n\n"); !strings.Contains(head, "untested") || !strings.Contains(script, "same_ca /") {
 			t.Errorf("%s: %v\n%s", name, err, head)
 		}

@@ -69,14 +69,18 @@ func replaceIn(t *testing.T, file, old, new string) {
 }
 
 func TestTheMajorityKeepsRunning(t *testing.T) {
-	root := unpacked(t, testenv.Shared(t, "real/ha-restored-one-member-only.tar.zst"))
-	const stopsMajority = `k8s-cp[23]: Stop|on all nodes`
-	expectAdvice(t, analyzed(t, time.Time{}, root), "replace-member", `k8s-cp1: Stop.*member remove 15309eb48fb80c71`, stopsMajority)
-	expectAdvice(t, analyzed(t, time.Time{}, filepath.Join(root, "nodes/k8s-cp1")), "", `^: Collect k8s-cp2, k8s-cp3 `, stopsMajority)
+	root := t.TempDir()
+	if err := os.CopyFS(root, os.DirFS(testdata+"incident")); err != nil {
+		t.Fatal(err)
+	}
+	asOf := time.Date(2026, 5, 12, 9, 30, 0, 0, time.UTC)
+	const stopsMajority = `cp[23]: Stop|on all nodes`
+	expectAdvice(t, analyzed(t, asOf, root), "replace-member", `cp1: Stop.*member remove 2779c8a54c92a398`, stopsMajority)
+	expectAdvice(t, analyzed(t, asOf, filepath.Join(root, "nodes/cp1")), "", `^: Collect cp2, cp3 `, stopsMajority)
 
 	// No plan moves a separate write-ahead log. The steps in words keep the majority too.
-	replaceIn(t, filepath.Join(root, "nodes/k8s-cp1/etc/kubernetes/manifests/etcd.yaml"), "    - --name=", "    - --wal-dir=/var/lib/etcd-restore/member/wal\n    - --name=")
-	expectAdvice(t, analyzed(t, time.Time{}, root), "", `on k8s-cp1 only\. Keep k8s-cp2 and k8s-cp3 running`, stopsMajority)
+	replaceIn(t, filepath.Join(root, "nodes/cp1/etc/kubernetes/manifests/etcd.yaml"), "    - --name=", "    - --wal-dir=/var/lib/etcd/member/wal\n    - --name=")
+	expectAdvice(t, analyzed(t, asOf, root), "", `If a majority of the original members still has quorum, do not restore`, stopsMajority)
 }
 
 // An older snapshot is no substitute for a database that is only missing from the input.

@@ -99,9 +99,11 @@ func TestSlowAdviceOnSharedCases(t *testing.T) {
 	}
 }
 
-func TestSlowAdviceOnSharedRoots(t *testing.T) {
-	root := unpacked(t, testenv.Shared(t, "plans/roots.tar.zst"))
-	for _, dir := range glob(t, root+"/*") {
-		checkAdvice(t, filepath.Base(dir), time.Date(2026, 12, 26, 9, 35, 0, 0, time.UTC), glob(t, dir+"/*")...)
+func TestSlowAdviceOnRancher(t *testing.T) {
+	for _, bundle := range glob(t, testdata+"rancher/*.tar.zst") {
+		checkAdvice(t, filepath.Base(bundle), time.Time{}, bundle)
+	}
+	for _, archive := range glob(t, testdata+"rancher/roots/*.tar.zst") {
+		checkAdvice(t, filepath.Base(archive), time.Date(2026, 12, 26, 9, 35, 0, 0, time.UTC), glob(t, unpacked(t, archive)+"/*")...)
 	}
 }

@@ -1,6 +1,7 @@
 package recovery_test
 
 import (
+	"errors"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -71,7 +72,13 @@ func TestUnfinishedPlanGoesOn(t *testing.T) {
 }
 
 func TestPlanOfAnEarlierReleaseGoesOn(t *testing.T) {
-	r := analyzed(t, time.Time{}, testenv.Shared(t, "faults3/after-plan/control-corrupt-database-after-power-cut.tar.zst"))
+	// Such a plan left nothing but the manifests in its directory.
+	root := unpacked(t, testdata+"corpus/corrupt-database/cp1.tar.zst")
+	manifests := root + "/etc/kubernetes/manifests"
+	if err := errors.Join(os.Remove(root+"/coldplane/MANIFEST.json"), os.MkdirAll(root+"/root", 0o700), os.Rename(manifests, root+"/root/"+earlier), os.Mkdir(manifests, 0o700)); err != nil {
+		t.Fatal(err)
+	}
+	r := analyzed(t, time.Time{}, root)
 	if r.Recovery == nil || r.Recovery.Plan != "rescue" || !strings.Contains(r.Recovery.Steps[2].Command, "stop_containers") {
 		t.Errorf("%s\n%s", r.Verdict.Summary, commandsOf(r))
 	}

@@ -8,10 +8,10 @@ import (
 	"testing"
 
 	"coldplane/analyze/analyzetest"
+	"coldplane/bundle/bundletest"
 	"coldplane/internal/advice/remedy"
 	"coldplane/internal/advice/shell"
 	"coldplane/internal/model/blame"
-	"coldplane/internal/tools/testenv"
 	"coldplane/report"
 )
 
@@ -128,9 +128,13 @@ func TestServerConfiguration(t *testing.T) {
 }
 
 func TestMirrorPod(t *testing.T) {
-	input := testenv.Shared(t, "lab/etcd-max-request-bytes.tar.zst")
+	files := bundletest.Members(t, "../../../testdata/corpus/untouched-one/cp1.tar.zst", func(name string) bool {
+		return strings.HasPrefix(name, "etc/") || name == "etcd/snapshot.db"
+	})
+	apply(t, files, "etcd --max-request-bytes=10")
+	input := analyzetest.Write(t, files)
 	c, ok := find(t, input, failure{Component: "etcd", Errors: []string{"an error that names nothing"}})
-	want := "InvalidFlagValue? | --max-request-bytes=10 | The flag is set in etcd.yaml, line 34. | etcd.yaml --max-request-bytes=10 | db no --max-request-bytes |"
+	want := "InvalidFlagValue? | --max-request-bytes=10 | The flag is set in etcd.yaml, line 36. | etcd.yaml --max-request-bytes=10 | snapshot.db no --max-request-bytes |"
 	if got := describe(t, c, ok); !strings.HasPrefix(got, want) {
 		t.Errorf("got  %s\nwant %s", got, want)
 	}

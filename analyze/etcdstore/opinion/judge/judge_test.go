@@ -80,8 +80,8 @@ func TestAgreesWithEtcd(t *testing.T) {
 	}
 }
 
-// TestRealVersions reads data directories that servers of several versions made.
-func TestRealVersions(t *testing.T) {
+// TestSlowRealVersions reads data directories that servers of several versions made.
+func TestSlowRealVersions(t *testing.T) {
 	list, _ := filepath.Glob(testenv.Shared(t, "real/etcd-versions") + "/*.tar.zst")
 	if len(list) == 0 {
 		t.Fatal("no data directories")

@@ -315,9 +315,9 @@ func compareSnaps(t *testing.T, dir string, want int) {
 	}
 }
 
-// TestRealDataDirs reads data directories made by etcd 3.4 to 3.6 where they
+// TestSlowRealDataDirs reads data directories made by etcd 3.4 to 3.6 where they
 // are at hand.
-func TestRealDataDirs(t *testing.T) {
+func TestSlowRealDataDirs(t *testing.T) {
 	names, err := filepath.Glob(testenv.Shared(t, "real/etcd-versions") + "/*.tar.zst")
 	if err != nil || len(names) == 0 {
 		t.Fatal("no data directories", err)

@@ -5,8 +5,6 @@ import (
 	"strings"
 	"testing"
 	"time"
-
-	"coldplane/internal/tools/testenv"
 )
 
 func TestReportsSayHowMuchTheyKnow(t *testing.T) {
@@ -19,16 +17,13 @@ func TestReportsSayHowMuchTheyKnow(t *testing.T) {
 		"grounds":                {corpus + "wrong-etcd-port", "wide", []string{"Its error points to that cause."}, nil},
 		"one fault, once":        {corpus + "kubelet-name-lost", "text", []string{"[DEP101]"}, []string{"PKI303"}},
 		"causes before effects":  {corpus + "nospace", "text", []string{"Contributing factors"}, []string{"This also caused"}},
-		"nothing has run":        {"real/tree-pki-key-mismatch.tar.zst", "text", []string{"[PKI201, will fail]"}, []string{"Since"}},
-		"by onset":               {"lab/etcd-max-request-bytes.tar.zst", "text", []string{"began when --max-request-bytes=10 was set", "[STA303, probable]"}, []string{"possibl"}},
+		"nothing has run":        {filesOfCase(t, "apiserver-key-mismatch", "etcd").root, "text", []string{"[PKI201, will fail]"}, []string{"Since"}},
+		"by onset":               {tinyRequests(t), "text", []string{"began when --max-request-bytes=10 was set", "[STA303, probable]"}, []string{"possibl"}},
 		"no cause":               {corpus + "lived-in-no-backend/w1.tar.zst", "text", []string{"root cause not found", "What fails API:", "New errors that persist"}, []string{"Fix:"}},
 		"many certificates":      {corpus + "certificates-expired", "text", []string{"8 more have expired [PKI101]", "Also expired: "}, []string{"CRITICAL PKI101"}},
 		"another node":           {corpus + "member-wiped-first/cp1.tar.zst", "text", []string{"on an etcd node other than cp1"}, nil},
 	} {
 		t.Run(name, func(t *testing.T) {
-			if !strings.HasPrefix(c.input, corpus) {
-				c.input = testenv.Shared(t, c.input)
-			}
 			_, out, _ := commandAt(t, time.Date(2026, 12, 28, 0, 0, 0, 0, time.UTC), false, "analyze", c.input, "-o", c.format)
 			out = strings.Join(strings.Fields(out), " ")
 			for _, text := range slices.Concat(c.has, c.lacks) {
