@@ -189,6 +189,12 @@ start) echo "systemctl $*"; cat "$ROOT"/etc/rancher/*/config.yaml.d/* 2>/dev/nul
 	return strings.ReplaceAll(string(out), root, ""), err == nil
 }
 
+func TestK3sRestore(t *testing.T) {
+	c := rancherCluster(t, "rawcopy")
+	expectText(t, c.plan(c.analyze()), `systemctl stop k3s.*# on cp1\n[^#]*set_aside \S+/db/etcd [^#]*k3s server --cluster-reset --cluster-reset-restore-path=/`+k3sServer+`db/snapshots/etcd-snapshot-cp1-\d+ `+
+		`.*# on cp2\n[^#]*set_aside[^#]*systemctl start.*# on cp3\n[^#]*set_aside[^#]*systemctl start`, "")
+}
+
 func TestRancherRestoreOnAJoinedServer(t *testing.T) {
 	c := rancherCluster(t, "rke2-restore")
 	expectText(t, c.plan(c.analyze()), `# on cp2\n[^#]*set_aside \S+/db/etcd [^#]*rke2 server --cluster-reset --cluster-reset-restore-path=\S+cp2-\d+ --etcd-s3=false --server= &&\n`+

@@ -11,11 +11,31 @@ import (
 	"coldplane/internal/tools/testenv"
 )
 
+// maxHealthy is the most lines that the default text on a healthy cluster may have.
+const maxHealthy = 20
+
+func TestSlowHealthyCorpusFitsTheScreen(t *testing.T) {
+	files, _ := filepath.Glob(filepath.Join(corpusDir, "*.txt"))
+	checked := 0
+	for _, file := range files {
+		head, _, healthy := strings.Cut(string(readFile(t, file)), "\n----\nOK  No ongoing incident")
+		if !healthy {
+			continue
+		}
+		checked++
+		if _, out, _ := command(t, corpusArgs(t, head[strings.LastIndex(head, "\n")+1:])...); strings.Count(out, "\n") > maxHealthy {
+			t.Errorf("%s: more than %d lines:\n%s", file, maxHealthy, out)
+		}
+	}
+	if checked == 0 {
+		t.Error("the corpus has no healthy cluster")
+	}
+}
+
 // TestSlowDefaultReportFitsTheScreen limits the length of the default text over the
 // recorded clusters, healthy and broken.
 func TestSlowDefaultReportFitsTheScreen(t *testing.T) {
 	const (
-		maxHealthy      = 20
 		maxBroken       = 115
 		maxBrokenMedian = 45
 	)
