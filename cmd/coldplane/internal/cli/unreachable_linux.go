@@ -31,7 +31,10 @@ var sshMessages = []struct {
 	{archive.SSHRefused, lazyregexp.New(`(?:^ssh: connect to|open failed:) .*connection refused`)},
 	{archive.SSHHostKey, lazyregexp.New(`^host key verification failed`)},
 	{archive.SSHLogin, lazyregexp.New(`^(?:\S+: )?permission denied \(|^received disconnect .*too many authentication failures|^unable to negotiate with `)},
-	{archive.SSHSudo, lazyregexp.New(`^sudo(?:-rs)?: .*(?:is required|must have a tty)|is not in the sudoers file|^sorry, user .* is not allowed|sudo: (?:command )?not found`)},
+	{archive.SSHSudo, lazyregexp.New(`^sudo(?:-rs)?: .*(?:is required|must have a tty)|is not in the sudoers file|sudo: (?:command )?not found`)},
+	// sudo-rs puts its name before a refusal, and has words of its own for a user without a rule.
+	{archive.SSHSudo, lazyregexp.New(`^(?:sudo(?:-rs)?: )?(?:sorry, user .* (?:is not allowed|may not run)|i'm sorry .* i'm afraid i can't do that|\S+ is not allowed to run sudo)`)},
+	{archive.SSHSudo, lazyregexp.New(`^sudo(?:-rs)?: .*(?:incorrect (?:authentication|password) attempt|must be owned by uid 0|"no new privileges" flag)`)},
 	{archive.SSHClosed, lazyregexp.New(`^(?:kex|ssh)_exchange_identification: |^connection (?:closed|reset) by |^connection to \S+ closed by remote host|^client_loop: `)},
 }
 
