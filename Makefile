@@ -25,7 +25,7 @@ build test race lint compat fuzz: export GOGC ?= 400
 STATICCHECK := honnef.co/go/tools/cmd/staticcheck@v0.8.2
 
 .PHONY: help build demo test test-slow race lint compat fuzz peers torture bin/lab lab score campaign docs untranslated release clean
-.PHONY: goflags golden man picture sample size supply vulnerable reproducible test-install tables defaults oracle
+.PHONY: goflags golden man picture sample size supply vulnerable reproducible test-install add-release tables defaults oracle
 
 .DEFAULT_GOAL := build
 
@@ -207,21 +207,33 @@ reproducible:
 clean: ## remove what was built
 	rm -rf bin demo dist
 
-# The tables of what each release accepts, from the sources (needs a module proxy).
-tables:
-	$(GO) run ./internal/tools/tablegen -out analyze/releases/data
+# VERSION is a release of Kubernetes, or of etcd (v3.…). The test at the end names what is left to do by hand.
+# Each step is a make of its own, so that it reads the new list.
+add-release: ## generate the data of a new Kubernetes or etcd release, VERSION
+	@test -n '$(VERSION)' || { echo 'name the release, as in: make add-release VERSION=v1.38.0' >&2; exit 2; }
+	$(MAKE) tables ADD='$(VERSION)'
+	$(MAKE) defaults
+	$(if $(filter v1.%,$(VERSION)),$(MAKE) oracle ORACLE_VERSIONS='$(VERSION)')
+	$(TEST) ./analyze/releases ./analyze/kubeadm/render ./internal/model/flagvalue
 
-# The default values of flags, from programs built of the sources (needs a module
-# proxy and several minutes per version).
-DEFAULTS_VERSIONS ?= v1.28.15 v1.37.2
+# The tables of what each release accepts, from the sources (needs a module proxy).
+RELEASE_LIST := internal/tools/tablegen/releases.txt
+tables:
+	$(GO) run ./internal/tools/tablegen -out analyze/releases/data -list $(RELEASE_LIST) -add '$(ADD)'
+
+# The default values of flags, from programs built of the sources (needs a module proxy and several minutes
+# per version): Kubernetes 1.28 and the newest, and etcd from 3.6, the first that lets others add its flags.
+LISTED = $(shell grep '^v' $(RELEASE_LIST))
+DEFAULTS_VERSIONS ?= $(filter v1.28.%,$(LISTED)) $(lastword $(filter v1.%,$(LISTED))) $(filter-out v1.% v3.5.%,$(LISTED))
 defaults:
 	mkdir -p bin/oracle
 	cd oracle && $(GO) run . -defaults ../analyze/releases/data/defaults.txt -work ../bin/oracle $(DEFAULTS_VERSIONS)
 
 # What the real kubeadm writes, for the tests of its rendering (needs a module
-# proxy, root and several minutes per version).
-ORACLE_VERSIONS ?= v1.28.15 v1.31.14 v1.33.13 v1.34.4 v1.36.3 v1.37.2
+# proxy, root and several minutes per version). By itself, it records the same versions again.
+ORACLE_DIR := analyze/kubeadm/render/testdata/oracle
+ORACLE_VERSIONS ?= $(notdir $(wildcard $(ORACLE_DIR)/v*))
 ORACLE_STAGING ?= k8s.io/kube-proxy=v0.31.11
 oracle:
 	mkdir -p bin/oracle
-	cd oracle && $(GO) run . -out ../analyze/kubeadm/render/testdata/oracle -work ../bin/oracle -staging $(ORACLE_STAGING) $(ORACLE_VERSIONS)
+	cd oracle && $(GO) run . -out ../$(ORACLE_DIR) -work ../bin/oracle -staging $(ORACLE_STAGING) $(ORACLE_VERSIONS)

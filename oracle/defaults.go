@@ -8,10 +8,6 @@ import (
 	"strings"
 )
 
-// etcds are the releases of etcd whose defaults are compared: the oldest that lets
-// others add its flags, and the newest.
-var etcds = []string{"v3.6.14", "v3.7.3"}
-
 const kubernetesFlags = `package main
 
 import (
@@ -67,8 +63,19 @@ var changed = []string{
 // own are flags whose default depends on the machine.
 var own = []string{"advertise-address", "initial-advertise-peer-urls", "initial-cluster", "advertise-client-urls"}
 
-// defaults writes the default values that the flags of all versions have in common.
-func defaults(work, out string, versions, staging []string) error {
+// defaults writes the default values that the flags of all versions have in common. Those of etcd begin with v3.
+func defaults(work, out string, all, staging []string) error {
+	var versions, etcds []string
+	for _, v := range all {
+		if strings.HasPrefix(v, "v3.") {
+			etcds = append(etcds, v)
+		} else {
+			versions = append(versions, v)
+		}
+	}
+	if len(versions) == 0 || len(etcds) == 0 {
+		return fmt.Errorf("-defaults needs releases of both Kubernetes and etcd, but got %v", all)
+	}
 	var kubernetes, etcd []map[string]string
 	ask := func(bin string, to *[]map[string]string) error {
 		text, err := command(work, bin)

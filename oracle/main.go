@@ -11,7 +11,7 @@
 // With -defaults FILE it builds nothing but a program that prints the flags of the
 // control plane's components, and keeps the default values that all versions share.
 //
-//	go run . -defaults ../analyze/releases/data/defaults.txt -work /tmp/oracle v1.28.15 v1.37.2
+//	go run . -defaults ../analyze/releases/data/defaults.txt -work /tmp/oracle v1.28.15 v1.37.2 v3.7.3
 //
 // A module proxy may lack one staging module of a patch release. -staging takes
 // another patch of it: k8s.io/kube-proxy=v0.31.11 for v1.31.14, whose kubeadm

@@ -14,7 +14,7 @@ import (
 )
 
 // HarmlessFlag reports that a component is known to work with a new value of a flag.
-// now and after are its pods before and after the upgrade to a minor version.
+// now and after are its pods before and after the upgrade, and minor is its own minor version afterwards.
 func HarmlessFlag(now, after *staticpod.Pod, name, value string, minor int) bool {
 	present, set := now.Flag(name)
 	usual := releases.Default(now.Component(), name)
@@ -23,7 +23,10 @@ func HarmlessFlag(now, after *staticpod.Pod, name, value string, minor int) bool
 	}
 	if harmless, listed := listItems[name]; listed {
 		return !slices.ContainsFunc(staticpod.Flag{Value: value}.List(), func(item string) bool {
-			return !slices.Contains(present.List(), item) && !matches(harmless, item) && (name != "feature-gates" || !defaultGate(item, minor))
+			if name == "feature-gates" && defaultGate(now.Component(), item, minor) {
+				return false
+			}
+			return !slices.Contains(present.List(), item) && !matches(harmless, item)
 		})
 	}
 	switch {
@@ -60,9 +63,9 @@ func HarmlessIfAccepted(now *staticpod.Pod, name string) bool {
 }
 
 // defaultGate reports that an item such as Name=true states a feature gate's default.
-func defaultGate(item string, minor int) bool {
+func defaultGate(component, item string, minor int) bool {
 	name, value, _ := strings.Cut(item, "=")
-	presence, gate, _ := releases.FeatureGate(name, minor)
+	presence, gate, _ := releases.GateOf(component, name, minor)
 	return presence == releases.Present && value == strconv.FormatBool(gate.Default)
 }
 
@@ -82,7 +85,7 @@ func matches(pattern, value string) bool {
 
 // listItems are the flags whose items may be dropped, with the pattern of those that may be added.
 var listItems = map[string]string{
-	"feature-gates":             ``,
+	"feature-gates":             `ExtendWebSocketsToKubelet=false`, // as before 1.36, which cri-dockerd needs
 	"runtime-config":            ``,
 	"disable-admission-plugins": ``,
 	"enable-admission-plugins": `NodeRestriction|AlwaysPullImages|DenyServiceExternalIPs|ExtendedResourceToleration|PodNodeSelector|` +
@@ -98,11 +101,11 @@ var flagForms = map[string]string{
 	"service-node-port-range":         `([12]\d{4}|30000)-(32767|[45]\d{4})`,
 	"kubelet-preferred-address-types": `InternalIP(,Hostname|,(In|Ex)ternal(IP|DNS))*`,
 	"audit-log-mode":                  `batch|blocking`,
-	"event-ttl":                       `[1-9]\d*[mh](0m)?(0s)?`,
+	"event-ttl":                       `[1-9]\d{0,5}[mh](0m)?(0s)?`,
 	"node-monitor-grace-period":       `[2-9]\ds|[1-9]\d\ds|[1-9]m(0s)?`,
 	"v":                               `\d`,
 	"snapshot-count":                  `[1-9]\d{3,5}`,
 	"auto-compaction-mode":            `periodic`,
-	"auto-compaction-retention":       `\d+[hm]?`,
+	"auto-compaction-retention":       `\d{1,6}[hm]?`,
 	"metrics":                         `basic|extensive`,
 }

@@ -56,7 +56,7 @@ func harmlessField(fields map[string]string, pointer string, minor int) bool {
 		return unquoted == nil && d >= 30*time.Second
 	}
 	if gate, ok := strings.CutPrefix(pointer, "/featureGates/"); ok {
-		return defaultGate(gate+"="+value, minor)
+		return defaultGate("kubelet", gate+"="+value, minor)
 	}
 	form, known := kubeletForms[pointer]
 	return known && matches(form, value)

@@ -28,8 +28,11 @@ func MeantPlugin(name string, minor int) string {
 }
 
 // MeantGate returns the feature gate of Kubernetes 1.minor of which a name is a misspelling, or "". A locked one needs no setting.
-func MeantGate(name string, minor int) string {
-	gates := loadGates().gates
+func MeantGate(name string, minor int) string { return MeantGateOf("", name, minor) }
+
+// MeantGateOf is MeantGate for a component, which may be etcd 3.minor.
+func MeantGateOf(component, name string, minor int) string {
+	gates := gatesOf(component).gates
 	return Misspelled(name, slices.DeleteFunc(slices.Collect(maps.Keys(gates)), func(gate string) bool {
 		g, ok := gates[gate][minor]
 		return !ok || g.Locked

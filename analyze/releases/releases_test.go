@@ -56,6 +56,26 @@ func TestFeatureGate(t *testing.T) {
 	}
 }
 
+func TestEtcdHasItsOwnGates(t *testing.T) {
+	for _, c := range []struct {
+		component, gate string
+		minor           int
+		want            Presence
+	}{
+		{"etcd", "InitialCorruptCheck", 6, Present},
+		{"etcd", "AllAlpha", 6, Present},
+		{"etcd", "FastLeaseKeepAlive", 7, Present},
+		{"etcd", "PriorityRequest", 6, NotYet},
+		{"etcd", "APIResponseCompression", 6, Never},
+		{"etcd", "InitialCorruptCheck", 5, NoTable},
+		{"kube-apiserver", "InitialCorruptCheck", 34, Never},
+	} {
+		if got, _, _ := GateOf(c.component, c.gate, c.minor); got != c.want {
+			t.Errorf("%+v: %d", c, got)
+		}
+	}
+}
+
 func TestDecodable(t *testing.T) {
 	for _, c := range []struct {
 		gv, kind string
@@ -92,8 +112,8 @@ func TestKubeadm(t *testing.T) {
 	if l, ok := APILife("policy/v1beta1", "PodSecurityPolicy"); !ok || l.Removed != 25 {
 		t.Errorf("PodSecurityPolicy: %+v", l)
 	}
-	if NewestMinor() != 37 {
-		t.Errorf("newest is %d", NewestMinor())
+	if newest := NearestMinor("kubelet", 99); NewestMinor() != newest {
+		t.Errorf("the newest kubeadm is 1.%d, and the newest kubelet 1.%d", NewestMinor(), newest)
 	}
 }
 
@@ -164,7 +184,7 @@ func TestDefault(t *testing.T) {
 		}
 	}
 	for _, r := range rows("defaults.txt") {
-		if p, _ := Flag(r[0], r[1], map[bool]int{true: 6, false: 37}[r[0] == "etcd"]); len(r) != 3 || p != Present {
+		if p, _ := Flag(r[0], r[1], NearestMinor(r[0], 99)); len(r) != 3 || p != Present {
 			t.Errorf("%q: no flag of the component", r)
 		}
 	}

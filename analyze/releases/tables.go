@@ -208,9 +208,22 @@ type gateTable struct {
 	span  minors
 }
 
-var loadGates = sync.OnceValue(func() gateTable {
+var (
+	loadGates     = sync.OnceValue(func() gateTable { return readGates("gates.txt") })
+	loadEtcdGates = sync.OnceValue(func() gateTable { return readGates("etcd-gates.txt") })
+)
+
+// gatesOf returns the gates of etcd, or those that the components of Kubernetes share.
+func gatesOf(component string) gateTable {
+	if component == "etcd" {
+		return loadEtcdGates()
+	}
+	return loadGates()
+}
+
+func readGates(file string) gateTable {
 	t := gateTable{map[string]map[int]Gate{}, minors{}}
-	for _, r := range rows("gates.txt") {
+	for _, r := range rows(file) {
 		by := map[int]Gate{}
 		for _, p := range r[1:] {
 			f := strings.Split(p, ":")
@@ -225,12 +238,17 @@ var loadGates = sync.OnceValue(func() gateTable {
 		t.gates[r[0]] = by
 	}
 	return t
-})
+}
 
 // FeatureGate says whether Kubernetes 1.minor knows a gate, what it is there,
 // and the newest minor that knows it.
 func FeatureGate(name string, minor int) (p Presence, g Gate, last int) {
-	t := loadGates()
+	return GateOf("", name, minor)
+}
+
+// GateOf is FeatureGate for a component, which may be etcd 3.minor. etcd 3.5 has no gates and no table of them.
+func GateOf(component, name string, minor int) (p Presence, g Gate, last int) {
+	t := gatesOf(component)
 	by, known := t.gates[name]
 	ms := minors{}
 	for m := range by {

@@ -76,7 +76,8 @@ func (t Token) PartMessage() msg.Text {
 // expand adds the gates and plugins that a flag's value names.
 func expand(t Token) []Token {
 	out := []Token{t}
-	if t.Component == staticpod.Etcd {
+	etcd := t.Component == staticpod.Etcd
+	if etcd && t.Name != "feature-gates" {
 		return out
 	}
 	switch t.Name {
@@ -87,11 +88,11 @@ func expand(t Token) []Token {
 				continue
 			}
 			// Since 1.31 a gate may be given for one component: kube:Name=true.
-			if i := strings.LastIndexByte(name, ':'); i >= 0 {
+			if i := strings.LastIndexByte(name, ':'); i >= 0 && !etcd {
 				name = name[i+1:]
 			}
 			g := t
-			g.Kind, g.Name, g.Value = GateToken, name, strings.TrimSpace(val)
+			g.Kind, g.Name, g.Value = GateToken, strings.TrimSpace(name), strings.TrimSpace(val)
 			out = append(out, g)
 		}
 	case "runtime-config":
@@ -203,8 +204,12 @@ func Refused(t Token, minor int) (r Refusal, refused, known bool) {
 	case FlagToken:
 		r.Presence, last = releases.Flag(t.Component, t.Name, minor)
 	case GateToken:
+		if flag, _ := releases.Flag(t.Component, "feature-gates", minor); flag == releases.NotYet { // etcd 3.5 refuses the flag itself
+			r.Presence = releases.Present
+			break
+		}
 		var g releases.Gate
-		r.Presence, g, last = releases.FeatureGate(t.Name, minor)
+		r.Presence, g, last = releases.GateOf(t.Component, t.Name, minor)
 		if r.Presence == releases.Present && g.Locked {
 			if on, err := strconv.ParseBool(t.Value); err == nil && on != g.Default {
 				r.Locked = true

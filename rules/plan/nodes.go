@@ -17,6 +17,7 @@ import (
 type machine struct {
 	name               string
 	apiServer, kubelet releases.Version
+	crio               releases.Version // zero for another runtime
 	collected          bool
 	flags              upgradeflags.Node
 }
@@ -46,6 +47,9 @@ func (p *planner) nodes() {
 		m := &machine{name: o.Name}
 		if i := slices.IndexFunc(collected, func(m *machine) bool { return m.name == o.Name }); i >= 0 {
 			m = collected[i]
+		}
+		if version, ok := strings.CutPrefix(o.Runtime, "cri-o://"); ok {
+			m.crio, _ = releases.Parse(version)
 		}
 		switch m.kubelet = o.Kubelet; {
 		case slices.Contains(p.control, m):

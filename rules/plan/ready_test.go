@@ -12,7 +12,9 @@ import (
 
 // clean turns the three-node tree into a whole cluster of 1.36.3 with etcd
 // 3.6.14: a database, a log, machines and an answer of every member.
-func clean(t *testing.T, f map[string][]byte) {
+func clean(t *testing.T, f map[string][]byte) { cleanWith(t, f, "containerd://2.2.0") }
+
+func cleanWith(t *testing.T, f map[string][]byte, runtime string) {
 	t.Helper()
 	var members, objects strings.Builder
 	for i := 1; i <= 3; i++ {
@@ -23,9 +25,9 @@ kind: Node
 metadata: {name: cp%d, labels: {node-role.kubernetes.io/control-plane: ""}}
 status:
   conditions: [{type: Ready, status: "True", reason: KubeletReady}]
-  nodeInfo: {kubeletVersion: v1.36.3, containerRuntimeVersion: "containerd://2.2.0"}
+  nodeInfo: {kubeletVersion: v1.36.3, containerRuntimeVersion: %q}
 end
-`, i)
+`, i, runtime)
 	}
 	for p, b := range f {
 		s := strings.ReplaceAll(string(b), "v1.37.2", "v1.36.3")

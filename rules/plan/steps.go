@@ -63,7 +63,7 @@ func (p *planner) nodeSteps(l leg) []report.PlanStep {
 		}
 	} else {
 		c.worker(workers[0])
-		c.add("", msg.Sprintf("Repeat the last three steps for the other workers, a few at a time: %s.", msg.List(names(workers[1:]), 10)))
+		c.add("", msg.Sentences(msg.Sprintf("Repeat the last three steps for the other workers, a few at a time: %s.", msg.List(names(workers[1:]), 10)), c.crio(workers[1:]...)))
 	}
 	c.add("", msg.Text("Check that every node is Ready on the new version and all kube-system pods are running before you continue."),
 		asAdmin, "kubectl wait --for=condition=Ready nodes -l kubernetes.io/hostname --timeout=5m",
@@ -96,7 +96,7 @@ func (c *checklist) controlPlane() {
 		}
 		previous = ready(m, "")
 		if !c.done(m.kubelet) {
-			c.add(m.name, msg.Sprintf("Drain the node and upgrade its kubelet and kubectl to 1.%d. Draining deletes the data in emptyDir volumes.", c.minor),
+			c.add(m.name, msg.Sentences(msg.Sprintf("Drain the node and upgrade its kubelet and kubectl to 1.%d. Draining deletes the data in emptyDir volumes.", c.minor), c.crio(m)),
 				asAdmin, drain(m), c.install("kubelet", "kubectl"), restartKubelet)
 			c.add(m.name, msg.Text("Wait until the node is Ready on the new version. Then allow pods on it again."), c.uncordon(m)...)
 		}
@@ -110,9 +110,19 @@ func (c *checklist) worker(m *machine) {
 	}
 	flag, why := c.kubeadmFlags(m, c.minor)
 	c.add(admin, msg.Sprintf("Drain the worker %s. Draining deletes the data in emptyDir volumes.", m.name), asAdmin, drain(m))
-	c.add(m.name, msg.Sentences(msg.Sprintf("Upgrade kubeadm, the kubelet and kubectl to 1.%d.", c.minor), why),
+	c.add(m.name, msg.Sentences(msg.Sprintf("Upgrade kubeadm, the kubelet and kubectl to 1.%d.", c.minor), why, c.crio(m)),
 		c.install("kubeadm"), "kubeadm upgrade node"+flag, c.install("kubelet", "kubectl"), restartKubelet)
 	c.add(admin, msg.Sprintf("Wait until %s is Ready on the new version. Then allow pods on it again.", m.name), c.uncordon(m)...)
+}
+
+// crio asks for the CRI-O of this minor version on the nodes that have an older one. It has
+// no command, because the input does not show where the package comes from.
+func (c *checklist) crio(nodes ...*machine) msg.Text {
+	behind := slices.DeleteFunc(slices.Clone(nodes), func(m *machine) bool { return m.crio.IsZero() || m.crio.Minor >= c.minor })
+	if len(behind) == 0 {
+		return ""
+	}
+	return msg.Sprintf("Before you uncordon %s, also upgrade CRI-O there to 1.%d and restart it. Its minor version goes with that of Kubernetes.", msg.List(names(behind), 10), c.minor)
 }
 
 func drain(m *machine) string {

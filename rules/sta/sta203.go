@@ -90,6 +90,7 @@ func unknownFlags(p *analyze.Pass) error {
 	}
 	requiredFlags(p, versions)
 	refusedValues(p, versions, log, view)
+	refusedKubeletValues(p, versions, log, flags)
 	conflictingFlags(p)
 	shadowedVariables(p)
 	badServices(p)
@@ -359,7 +360,7 @@ func meantItem(t running.Token, r running.Refusal, minor int) string {
 		}
 		return strings.Join(plugins, ",")
 	case t.Kind == running.GateToken:
-		return releases.MeantGate(t.Name, minor)
+		return releases.MeantGateOf(t.Component, t.Name, minor)
 	}
 	return ""
 }

@@ -1,11 +1,13 @@
 package sta
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
 	"coldplane/analyze"
 	"coldplane/analyze/cri"
+	"coldplane/analyze/kubelet"
 	"coldplane/analyze/logs"
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/running"
@@ -13,6 +15,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/internal/evidence/masked"
 	"coldplane/internal/model/change"
+	"coldplane/internal/model/component"
 	"coldplane/internal/model/config"
 	"coldplane/internal/model/defect"
 	"coldplane/internal/model/flagvalue"
@@ -42,15 +45,35 @@ func refusedValues(p *analyze.Pass, versions *running.Node, log *logs.Node, view
 			if view != nil && accepts(view.Newest(name), r.Token, v) && slices.Contains(view.Newest(name).Command, r.Text) {
 				continue
 			}
-			f := analyze.Finding{Subject: r.Label(), Component: runsIn(p, name), Severity: report.High, Reason: reason.InvalidFlagValue, Args: report.Args{Flag: r.Name},
-				Text:     msg.Sentences(msg.Sprintf("%s cannot start with %s.", name, r.Text), r.Why),
-				Evidence: []analyze.Evidence{analyze.See(r.Ref, r.Text)}, Defect: defect.Misconfigured{At: r.Ref, Edit: msg.Sprintf("Correct %s.", "--"+r.Name)}}
-			if !r.Certain || v.Vendor {
-				f.Confidence = report.Probable
-			}
-			p.Report(f)
+			reportValue(p, r, v)
 		}
 	}
+}
+
+// refusedKubeletValues is refusedValues for the kubelet's command line, of which only the types of numbers are known.
+func refusedKubeletValues(p *analyze.Pass, versions *running.Node, log *logs.Node, flags kubelet.Flags) {
+	v := cmp.Or(versions.Installed, versions.Of(running.Kubelet))
+	if v == nil {
+		return
+	}
+	if log != nil && len(log.Ended(signature.Kubelet)) > 0 && isBroken(p, component.Kubelet) {
+		return
+	}
+	for _, r := range flagvalue.Refusals(running.Kubelet, v.Minor, running.KubeletTokens(flags, nil), false) {
+		if !strings.ContainsAny(r.Value, `"'\`) { // systemd may take them away
+			reportValue(p, r, v)
+		}
+	}
+}
+
+func reportValue(p *analyze.Pass, r flagvalue.Refusal, v *running.Version) {
+	f := analyze.Finding{Subject: r.Label(), Component: runsIn(p, r.Component), Severity: report.High, Reason: reason.InvalidFlagValue, Args: report.Args{Flag: r.Name},
+		Text:     msg.Sentences(msg.Sprintf("%s cannot start with %s.", r.Component, r.Text), r.Why),
+		Evidence: []analyze.Evidence{analyze.See(r.Ref, r.Text)}, Defect: defect.Misconfigured{At: r.Ref, Edit: msg.Sprintf("Correct %s.", "--"+r.Name)}}
+	if !r.Certain || v.Vendor {
+		f.Confidence = report.Probable
+	}
+	p.Report(f)
 }
 
 func isBroken(p *analyze.Pass, c report.ComponentName) bool {

@@ -11,6 +11,7 @@ import (
 	"coldplane/analyze/flagfiles"
 	"coldplane/analyze/kubeadm"
 	"coldplane/analyze/kubeadm/render"
+	"coldplane/analyze/releases"
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
@@ -67,6 +68,10 @@ func elsewhere(p *analyze.Pass, component string, e render.Change) bool {
 }
 
 func newFlags(p *analyze.Pass, n *bundle.Node, c *drift.Component, after *staticpod.Pod, minor int) {
+	if c.Name == staticpod.Etcd {
+		v, _ := releases.Parse(after.ImageTag())
+		minor = v.Minor
+	}
 	live, written := liveTokens(p), running.PodTokens(after)
 	for _, t := range written {
 		patched := slices.Contains(c.UntriedFlags, t.Name)

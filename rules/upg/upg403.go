@@ -84,7 +84,7 @@ func etcdRejects(p *analyze.Pass) error {
 }
 
 func etcdFlag(p *analyze.Pass, n *bundle.Node, t running.Token, to releases.Version, toText string, more msg.Text) {
-	if t.Component != staticpod.Etcd || t.Kind != running.FlagToken {
+	if t.Component != staticpod.Etcd {
 		return
 	}
 	r, refused, known := running.Refused(t, to.Minor)
@@ -96,6 +96,12 @@ func etcdFlag(p *analyze.Pass, n *bundle.Node, t running.Token, to releases.Vers
 		return
 	}
 	fix := msg.Sprintf("Remove etcd's --%s before the upgrade.", t.Name)
+	if t.Kind == running.GateToken {
+		fix = msg.Sprintf("Remove %s from etcd's --feature-gates before the upgrade.", t.Name)
+		if meant := releases.MeantGateOf(t.Component, t.Name, to.Minor); meant != "" && r.Presence == releases.Never {
+			fix = msg.Sprintf("Change %s to %s in etcd's --feature-gates, or remove it.", t.Name, meant)
+		}
+	}
 	var change report.Change
 	if dispensable(t) {
 		change = report.Change{Op: report.RemoveFlag, Path: t.Ref.Origin, Flag: t.Name}

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"coldplane/analyze"
+	"coldplane/analyze/kubelet"
 	"coldplane/analyze/logs"
 	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/releases"
@@ -14,6 +15,7 @@ import (
 	"coldplane/internal/model/event"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
+	"coldplane/rules/internal/upgraded"
 	"coldplane/rules/said"
 )
 
@@ -25,12 +27,14 @@ var _ = Rules.Add(&analyze.Rule{
 	Doc: analyze.Doc{
 		Title: "The container runtime is too old for the target version",
 		Why: "Since 1.26 the kubelet requires CRI v1, which containerd supports from 1.6. From 1.38 the kubelet reads the cgroup driver from the runtime " +
-			"(RuntimeConfig), which containerd 1.x does not support. Until then, kubeadm prints a warning. dockershim was removed in 1.24.",
-		Fix:   "Drain these nodes one at a time and upgrade the runtime first: containerd to 2.x, or CRI-O to 1.28 or later.",
+			"(RuntimeConfig), which containerd 1.x does not support. Until then, kubeadm prints a warning. dockershim was removed in 1.24. " +
+			"Each minor version of CRI-O is made for the same one of Kubernetes. From 1.36, kubectl exec fails with cri-dockerd 0.4.4 and older while the feature gate ExtendWebSocketsToKubelet is on.",
+		Fix:   "Drain these nodes one at a time and upgrade the runtime first: containerd to 2.x, or CRI-O to the minor version of Kubernetes.",
 		Links: []string{"https://kubernetes.io/docs/setup/production-environment/container-runtimes/"},
 		Since: "v0.1",
 	},
 	Wants:    []analyze.Need{running.Nodes, logs.OnNode},
+	Uses:     []analyze.Need{running.Config, running.KubeletConfig, upgraded.Manifests, upgraded.KubeletFile, kubelet.CommandLine},
 	Run:      oldRuntime,
 	Fallback: said.Doubted(),
 })
@@ -47,6 +51,7 @@ func oldRuntime(p *analyze.Pass) error {
 		}
 		return nil
 	}
+	dockerStreams(p, nodes, t)
 	type group struct {
 		sev   report.Severity
 		why   msg.Text
@@ -80,6 +85,10 @@ func oldRuntime(p *analyze.Pass) error {
 		}
 		if least := leastContainerd(t.Minor); name == "containerd" && ok && v.Less(least) {
 			sev, why = cmp.Or(sev, report.Medium), msg.Sentences(why, msg.Sprintf("The containerd project lists %s as the oldest version for Kubernetes 1.%d.", least, min(t.Minor, 36)))
+		}
+		// One minor version is the usual distance, which the checklist closes.
+		if name == "cri-o" && ok && v.Minor < t.Minor-1 {
+			sev, why = cmp.Or(sev, report.Medium), msg.Sentences(why, msg.Sprintf("Kubernetes 1.%d goes with CRI-O 1.%d.", t.Minor, t.Minor))
 		}
 		if sev == "" {
 			continue

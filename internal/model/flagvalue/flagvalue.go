@@ -55,7 +55,7 @@ func Refusals(component string, minor int, tokens []running.Token, whole bool) (
 	}
 	for _, name := range slices.Sorted(maps.Keys(all.byName)) {
 		t := all.byName[name]
-		s, certain := specOf(component, name, minor)
+		s, certain := typedSpec(component, name, minor)
 		if unknown(t.Value) || bare(t) || s == nil {
 			continue
 		}
@@ -78,6 +78,9 @@ func Refusals(component string, minor int, tokens []running.Token, whole bool) (
 
 // Accepts reports that the survey has a flag's type or words, and that they allow a value.
 func Accepts(component, name, value string, minor int) bool {
-	s, _ := specOf(component, name, minor)
-	return s != nil && !unknown(value) && s.refuses(value) == ""
+	if s, _ := specOf(component, name, minor); s == nil {
+		return false // a type alone says nothing of the flag's limits
+	}
+	s, _ := typedSpec(component, name, minor)
+	return !unknown(value) && s.refuses(value) == ""
 }

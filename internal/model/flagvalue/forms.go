@@ -19,9 +19,13 @@ var forms = []relation{
 	form("cors-allowed-origins", `(?:[^*].*)?(?:\^|//).*[$:].*`, `//app\.example(:|$)`).since(27),
 	form("strict-transport-security-directives", `max-age=.*|includeSubDomains|preload`, "max-age=31536000,includeSubDomains"),
 	form("runtime-config", `[^=]*(?:= *(?i:true|false|[tf01])?)?`, "api/all=true"),
-	form("feature-gates", `.*=.*|`, "Name=true"),
+	form("feature-gates", `[^=]*= *(?:[01tfTF]|[Tt]rue|TRUE|[Ff]alse|FALSE)|`, "Name=true"),
 	form("vmodule", `[^=]+=\d+`, "httplog=3"),
 	form("auto-compaction-retention", `\d+|(?:[\d.]+(?:h|m|[mun]?s))+`, "24h"),
+	holds("auto-compaction-retention", `^0*([1-9]\d*)$`, "int"),
+	holds("auto-compaction-retention", `^(\d.*[hms])$`, "duration"),
+	holds("watch-cache-sizes", `#0*(\d+)$`, "int"),
+	holds("vmodule", `=0*(\d+)$`, "int32"),
 }
 
 // form demands that each item of a flag matches a pattern.

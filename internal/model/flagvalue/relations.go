@@ -3,8 +3,8 @@ package flagvalue
 import (
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
-	"time"
 
 	"coldplane/analyze/staticpod"
 	"coldplane/internal/text/lazyregexp"
@@ -33,16 +33,19 @@ const (
 
 var relations = slices.Concat(forms, networks, []relation{
 	{[]string{renew, lease}, msg.Text("The lease must last longer than the deadline for its renewal."), func(f flags) bool {
-		return f.value("leader-elect") == "true" && f.duration(lease, "") <= f.duration(renew, "")
+		return f.value("leader-elect") == "true" && f.amount(lease) <= f.amount(renew)
 	}},
 	{[]string{retry, renew}, msg.Text("The deadline for renewing the lease must be more than 1.2 retry periods."), func(f flags) bool {
-		return f.value("leader-elect") == "true" && f.duration(renew, "") <= f.duration(retry, "")*6/5
+		return f.value("leader-elect") == "true" && f.amount(renew) <= f.amount(retry)*6/5
 	}},
 	{[]string{"election-timeout", "heartbeat-interval"}, msg.Text("The election timeout must be at least five heartbeat intervals."), func(f flags) bool {
-		return f.duration("election-timeout", "ms") < 5*f.duration("heartbeat-interval", "ms")
+		return f.amount("election-timeout") < 5*f.amount("heartbeat-interval")
 	}},
 	{[]string{"tls-min-version", "cipher-suites"}, msg.Text("etcd takes no --cipher-suites if it allows only TLS 1.3."), func(f flags) bool {
 		return f.has("cipher-suites") && f.value("tls-min-version") == "TLS1.3"
+	}},
+	{[]string{"feature-gates"}, msg.Sprintf("It also needs --%s.", msg.Plain("feature-gates=LeaseCheckpoint=true")), func(f flags) bool {
+		return f.gateOn("LeaseCheckpointPersist") && !f.gateOn("LeaseCheckpoint") && !f.gateOn("AllAlpha")
 	}},
 	{[]string{"disable-admission-plugins", "enable-admission-plugins"}, msg.Text("A plugin cannot be both enabled and disabled."), func(f flags) bool {
 		return slices.ContainsFunc(f.list("disable-admission-plugins"), func(p string) bool { return slices.Contains(f.list("enable-admission-plugins"), p) })
@@ -95,11 +98,24 @@ func excludes(flag string, others ...string) relation {
 	return relation{others, msg.Sprintf("It cannot be combined with --%s.", flag), func(f flags) bool { return f.has(flag) }}
 }
 
+// gateForFlag has the feature gates that replace flags in etcd 3.6, the only release with both (its ExperimentalFlagToFeatureMap).
+var gateForFlag = map[string]string{
+	"experimental-stop-grpc-service-on-defrag":       "StopGRPCServiceOnDefrag",
+	"experimental-initial-corrupt-check":             "InitialCorruptCheck",
+	"experimental-compact-hash-check-enabled":        "CompactHashCheck",
+	"experimental-txn-mode-write-with-shared-buffer": "TxnModeWriteWithSharedBuffer",
+	"experimental-enable-lease-checkpoint":           "LeaseCheckpoint",
+	"experimental-enable-lease-checkpoint-persist":   "LeaseCheckpointPersist",
+}
+
 // graduated returns the relations of etcd's experimental flags to their successors.
 func (f flags) graduated() (out []relation) {
 	for _, name := range slices.Sorted(maps.Keys(f.byName)) {
 		if successor, ok := strings.CutPrefix(name, "experimental-"); ok && f.component == staticpod.Etcd && f.minor == 6 {
 			out = append(out, excludes(successor, name))
+			if gate := gateForFlag[name]; gate != "" && strings.Contains(f.value("feature-gates"), gate) {
+				out = append(out, relation{[]string{name}, msg.Sprintf("It cannot be combined with --%s.", "feature-gates="+gate), func(flags) bool { return true }})
+			}
 		}
 	}
 	return out
@@ -114,7 +130,12 @@ func needs(flag, item, other string) relation {
 
 func (f flags) list(name string) []string { return staticpod.Flag{Value: f.value(name)}.List() }
 
-func (f flags) duration(name, unit string) time.Duration {
-	d, _ := time.ParseDuration(f.value(name) + unit) // its spec has judged the form
-	return d
+// gateOn reports that --feature-gates turns a gate on.
+func (f flags) gateOn(gate string) (on bool) {
+	for _, item := range f.list("feature-gates") {
+		if value, ok := strings.CutPrefix(item, gate+"="); ok {
+			on, _ = strconv.ParseBool(value)
+		}
+	}
+	return on
 }

@@ -11,10 +11,10 @@ import (
 	"strconv"
 	"strings"
 	"sync"
-	"time"
 
 	utilnet "k8s.io/apimachinery/pkg/util/net"
 
+	"coldplane/analyze/releases"
 	"coldplane/analyze/staticpod"
 	"coldplane/internal/text/msg"
 )
@@ -67,6 +67,20 @@ func specOf(component, name string, minor int) (s *spec, exact bool) {
 	return byMinor[nearest], nearest == minor
 }
 
+// typedSpec is specOf with the type that the release's source gives the flag. The survey has only
+// some releases, lacks the kubelet and hidden flags, and cannot tell the size of etcd's numbers.
+func typedSpec(component, name string, minor int) (s *spec, exact bool) {
+	s, exact = specOf(component, name, minor)
+	typ := releases.NumberType(component, name, minor)
+	switch {
+	case typ == "":
+		return s, exact
+	case s == nil:
+		return &spec{typ: typ}, false
+	}
+	return &spec{typ, s.limits}, exact
+}
+
 // refuses says why a value is refused, or returns "".
 func (s *spec) refuses(value string) msg.Text {
 	n, why := s.parse(value)
@@ -94,23 +108,16 @@ func (s *spec) parse(value string) (n float64, why msg.Text) {
 		}
 		return why
 	}
-	kind := strings.TrimRight(s.typ, "0123456789")
-	bits, _ := strconv.Atoi(cmp.Or(s.typ[len(kind):], "64"))
-	switch kind {
+	switch kind := strings.TrimRight(s.typ, "0123456789"); kind {
 	case "duration":
-		d, err := time.ParseDuration(value)
-		return float64(d), unless(err, msg.Text("It must be a duration with a unit: s, m or h."))
-	case "int":
-		i, err := strconv.ParseInt(value, 0, bits)
-		return float64(i), unless(err, msg.Sprintf("It must be a number without a unit, of the type %s.", s.typ))
-	case "uint":
-		u, err := strconv.ParseUint(value, 0, bits)
-		return float64(u), unless(err, msg.Sprintf("It must be a number without a unit, of the type %s.", s.typ))
+		return parseDuration(value)
+	case "int", "uint", "float":
+		return parseNumber(value, kind, s.typ)
 	case "Level":
-		return (&spec{typ: "int32"}).parse(value)
-	case "float":
-		f, err := strconv.ParseFloat(value, 64)
-		return f, unless(err, msg.Text("It must be a number without a unit."))
+		if strings.HasPrefix(value, "-") {
+			return 0, msg.Sprintf("It must be at least %s.", "0")
+		}
+		return parseNumber(value, "int", "int32")
 	case "bool":
 		_, err := strconv.ParseBool(value)
 		return 0, unless(err, msg.Text("It must be true or false."))

@@ -77,7 +77,7 @@ var always = []string{"v", "vmodule", "version", "help", "feature-gates", "log-f
 
 func (t *tables) flags(r *release) error {
 	for name, srcs := range components {
-		found := map[string]bool{}
+		found, typed := map[string]bool{}, flagTypes{}
 		if name != "kubelet" {
 			srcs = slices.Concat(srcs, controlPlane)
 		}
@@ -93,7 +93,7 @@ func (t *tables) flags(r *release) error {
 			if name == "kube-apiserver" {
 				p.dropMethods("DelegatingAuthenticationOptions", "DelegatingAuthorizationOptions", "CoreAPIOptions") // of aggregated API servers
 			}
-			p.flags(found)
+			p.flags(found, typed)
 		}
 		for _, f := range always {
 			found[f] = true
@@ -123,25 +123,27 @@ func (t *tables) flags(r *release) error {
 			}
 			k := [2]string{name, f}
 			t.flag[k] = append(t.flag[k], r.minor)
+			t.addType(name, f, typed[f], r.minor)
 		}
 	}
 	return nil
 }
 
 func (t *tables) etcdFlags(dir string, minor int) error {
-	found := map[string]bool{}
+	found, typed := map[string]bool{}, flagTypes{}
 	for _, d := range []string{"etcdmain", "embed", "features"} {
 		p, err := parseDir(filepath.Join(dir, d), map[string][]string{"etcdmain": {"config.go"}}[d]...)
 		if err != nil {
 			return err
 		}
-		p.flags(found)
+		p.flags(found, typed)
 	}
 	found["feature-gates"] = minor >= 6
 	found["version"] = true
 	for f, ok := range found {
 		if ok {
 			t.flag[[2]string{"etcd", f}] = append(t.flag[[2]string{"etcd", f}], minor)
+			t.addType("etcd", f, typed[f], minor)
 		}
 	}
 	return nil
@@ -154,7 +156,7 @@ var (
 
 // flags finds calls that define a flag: fs.StringVar(&x, "name", ...),
 // fs.Var(x, "name", ...), fs.Int("name", ...), register(global, local, "name").
-func (p *pkg) flags(found map[string]bool) {
+func (p *pkg) flags(found map[string]bool, typed flagTypes) {
 	p.inspect(func(n ast.Node) {
 		c, ok := n.(*ast.CallExpr)
 		if !ok {
@@ -182,11 +184,13 @@ func (p *pkg) flags(found map[string]bool) {
 			if len(c.Args) < i+2 {
 				return
 			}
+			names := p.auditFlags(c.Args[i])
 			if s, ok := p.str(c.Args[i]); ok && flagName.MatchString(s) {
-				found[norm(s)] = true
+				names = append(names, norm(s))
 			}
-			for _, s := range p.auditFlags(c.Args[i]) {
+			for _, s := range names {
 				found[s] = true
+				typed.add(s, typeOf(name, c))
 			}
 		case name == "register" || name == "Register" || name == "registerDeprecated" || name == "pflagRegister":
 			if slices.ContainsFunc(c.Args, func(a ast.Expr) bool { _, ok := a.(*ast.FuncLit); return ok }) {

@@ -3,7 +3,6 @@ package main
 import (
 	"go/ast"
 	"path/filepath"
-	"strings"
 )
 
 // gateDirs hold the definitions of feature gates that Kubernetes components register.
@@ -23,53 +22,59 @@ func (t *tables) gates(r *release) error {
 		if err != nil {
 			return err
 		}
-		known := map[string]string{} // gates are named by constants of another package, e.g. genericfeatures.X
-		for _, p := range pkgs {
-			for k, v := range p.consts {
-				known[k] = v
-			}
-		}
-		for _, p := range pkgs {
-			p.inspect(func(n ast.Node) {
-				kv, ok := n.(*ast.KeyValueExpr)
-				if !ok {
-					return
-				}
-				spec, ok := p.specOf(kv.Value, r.minor)
-				if !ok {
-					return
-				}
-				name := ""
-				switch k := kv.Key.(type) {
-				case *ast.Ident:
-					name = known[k.Name]
-					if name == "" {
-						name = k.Name
-					}
-				case *ast.SelectorExpr:
-					name = k.Sel.Name // the constant is spelled as its value
-				default:
-					if s, ok := p.str(kv.Key); ok {
-						name = s
-					}
-				}
-				if name == "" {
-					return
-				}
-				if t.gate[name] == nil {
-					t.gate[name] = map[int]gateSpec{}
-				}
-				t.gate[name][r.minor] = spec
-			})
-		}
-	}
-	for _, all := range []string{"AllAlpha", "AllBeta"} {
-		if t.gate[all] == nil {
-			t.gate[all] = map[int]gateSpec{}
-		}
-		t.gate[all][r.minor] = gateSpec{stage: strings.ToLower(strings.TrimPrefix(all, "All"))}
+		t.gate.read(pkgs, r.minor)
 	}
 	return nil
+}
+
+// etcdGates finds none in 3.5, which has no such package.
+func (t *tables) etcdGates(dir string, minor int) error {
+	pkgs, err := parseTree(filepath.Join(dir, "features"))
+	if len(pkgs) > 0 {
+		t.etcdGate.read(pkgs, minor)
+	}
+	return err
+}
+
+// read adds the gates that some packages define, and the two that stand for all of a stage.
+func (t gateTable) read(pkgs []*pkg, minor int) {
+	known := map[string]string{} // gates are named by constants of another package, e.g. genericfeatures.X
+	for _, p := range pkgs {
+		for k, v := range p.consts {
+			known[k] = v
+		}
+	}
+	for _, p := range pkgs {
+		p.inspect(func(n ast.Node) {
+			kv, ok := n.(*ast.KeyValueExpr)
+			if !ok {
+				return
+			}
+			spec, ok := p.specOf(kv.Value, minor)
+			if !ok {
+				return
+			}
+			name := ""
+			switch k := kv.Key.(type) {
+			case *ast.Ident:
+				name = known[k.Name]
+				if name == "" {
+					name = k.Name
+				}
+			case *ast.SelectorExpr:
+				name = k.Sel.Name // the constant is spelled as its value
+			default:
+				if s, ok := p.str(kv.Key); ok {
+					name = s
+				}
+			}
+			if name != "" {
+				t.add(name, minor, spec)
+			}
+		})
+	}
+	t.add("AllAlpha", minor, gateSpec{stage: "alpha"})
+	t.add("AllBeta", minor, gateSpec{stage: "beta"})
 }
 
 // specOf reads a FeatureSpec or VersionedSpecs; of the latter the newest entry

@@ -19,7 +19,7 @@ type life struct{ introduced, deprecated, removed, repl string }
 // before that. Alpha APIs often go so, many without an announcement.
 func (t *tables) lives() map[string]life {
 	out := maps.Clone(t.life)
-	newest, _ := minorOf(kubernetes[len(kubernetes)-1])
+	newest := t.newest
 	for api, minors := range t.kind {
 		version, _, _ := strings.Cut(api, " ")
 		singular := strings.ToLower(api)

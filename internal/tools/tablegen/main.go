@@ -1,13 +1,14 @@
 // Tablegen makes the tables of the package analyze/releases from the source of
 // Kubernetes and etcd: it reads modules, it never builds or runs them.
 //
-//	go run ./internal/tools/tablegen -out analyze/releases/data
+//	go run ./internal/tools/tablegen [-add v1.38.0]
 //
 // It needs a module proxy. The tables are reviewed and committed; neither the
 // build nor the tests of coldplane run it.
 package main
 
 import (
+	"cmp"
 	"encoding/json"
 	"flag"
 	"fmt"
@@ -19,30 +20,39 @@ import (
 	"strings"
 )
 
-// kubernetes are the releases read, one per minor: the newest patch the proxy
-// serves.
-var kubernetes = []string{
-	"v1.22.17", "v1.23.17", "v1.24.17", "v1.25.16", "v1.26.15", "v1.27.16", "v1.28.15", "v1.29.15",
-	"v1.30.14", "v1.31.14", "v1.32.13", "v1.33.13", "v1.34.4", "v1.35.4", "v1.36.3", "v1.37.2",
-}
-
-// etcds are the etcd releases read, one per minor.
-var etcds = []string{"v3.5.33", "v3.6.14", "v3.7.3"}
-
 // lifecycles are further versions of k8s.io/api whose lifecycle comments know
-// types that are gone from the releases above.
+// types that are gone from the listed releases.
 var lifecycles = []string{"v0.19.16", "v0.20.15", "v0.21.14"}
 
 func main() {
 	out := flag.String("out", "analyze/releases/data", "directory of the tables")
+	file := flag.String("list", "internal/tools/tablegen/releases.txt", "the releases to read")
+	add := flag.String("add", "", "also read this release, and add it to the list")
 	flag.Parse()
-	if err := run(*out); err != nil {
+	if err := run(*out, *file, *add); err != nil {
 		fmt.Fprintln(os.Stderr, "tablegen:", err)
 		os.Exit(1)
 	}
 }
 
-func run(out string) error {
+// run changes the list only after the tables are written.
+func run(out, file, add string) error {
+	l, err := readList(file)
+	if err != nil {
+		return err
+	}
+	if add != "" {
+		if l, err = l.with(add); err != nil {
+			return err
+		}
+	}
+	if err := generate(out, l); err != nil {
+		return err
+	}
+	return l.write(file)
+}
+
+func generate(out string, l list) error {
 	t := newTables()
 	for _, v := range lifecycles { // first, because later releases win
 		dir, err := download("k8s.io/api", v)
@@ -53,11 +63,12 @@ func run(out string) error {
 			return err
 		}
 	}
-	for _, v := range kubernetes {
+	for _, v := range l.of(ofKubernetes) {
 		minor, err := minorOf(v)
 		if err != nil {
 			return err
 		}
+		t.newest = minor
 		r := &release{version: v, minor: minor, dirs: map[string]string{}}
 		if r.k8s, err = download("k8s.io/kubernetes", v); err != nil {
 			return err
@@ -77,7 +88,7 @@ func run(out string) error {
 			}
 		}
 	}
-	for _, v := range etcds {
+	for _, v := range l.of(ofEtcd) {
 		minor, err := minorOf(v)
 		if err != nil {
 			return err
@@ -89,8 +100,11 @@ func run(out string) error {
 		if err := t.etcdFlags(dir, minor); err != nil {
 			return err
 		}
+		if err := t.etcdGates(dir, minor); err != nil {
+			return err
+		}
 	}
-	return t.write(out)
+	return t.write(out, l)
 }
 
 // A release is one version of Kubernetes with its modules on disk.
@@ -118,13 +132,10 @@ func download(module, version string) (string, error) {
 	c := exec.Command("go", "mod", "download", "-json", module+"@"+version)
 	c.Dir = os.TempDir()
 	c.Stderr = os.Stderr
-	b, err := c.Output()
-	if err != nil {
-		return "", fmt.Errorf("download %s %s: %w", module, version, err)
-	}
+	b, failed := c.Output() // it prints why it has failed as JSON, too
 	var x struct{ Dir, Error string }
 	if err := json.Unmarshal(b, &x); err != nil {
-		return "", err
+		return "", fmt.Errorf("download %s %s: %w", module, version, cmp.Or(failed, err))
 	}
 	if x.Dir == "" {
 		return "", fmt.Errorf("download %s %s: %s", module, version, x.Error)
@@ -133,15 +144,17 @@ func download(module, version string) (string, error) {
 }
 
 // write writes the tables, each with the versions it was made from.
-func (t *tables) write(out string) error {
-	k8s := "Kubernetes " + strings.Join(kubernetes, " ")
+func (t *tables) write(out string, l list) error {
+	k8s, etcd := "Kubernetes "+strings.Join(l.of(ofKubernetes), " "), "etcd "+strings.Join(l.of(ofEtcd), " ")
 	files := map[string][]string{
-		"flags.txt":     {"Command-line flags by component. Minors of 1.N (etcd: 3.N) that register the flag.", k8s + "; etcd " + strings.Join(etcds, " ")},
-		"gates.txt":     {"Feature gates. MINORS:STAGE:DEFAULT[:locked]", k8s},
-		"admission.txt": {"Admission plugins kube-apiserver knows, by minors of 1.N.", k8s},
-		"kinds.txt":     {"Kinds the API server of a minor can decode out of the store (registered types, served or not).", k8s},
-		"removed.txt":   {"API versions with their lifecycle: introduced, deprecated, removed (as announced, or earlier), replacement.", k8s + "; k8s.io/api " + strings.Join(lifecycles, " ")},
-		"kubeadm.txt":   {"What kubeadm of a release installs and reads.", k8s},
+		"flags.txt":      {"Command-line flags by component. Minors of 1.N (etcd: 3.N) that register the flag.", k8s + "; " + etcd},
+		"types.txt":      {"Types of the flags that take a number or a duration, by component and minors. int, uint and float have 64 bits.", k8s + "; " + etcd},
+		"etcd-gates.txt": {"Feature gates of etcd. MINORS:STAGE:DEFAULT[:locked]", etcd},
+		"gates.txt":      {"Feature gates. MINORS:STAGE:DEFAULT[:locked]", k8s},
+		"admission.txt":  {"Admission plugins kube-apiserver knows, by minors of 1.N.", k8s},
+		"kinds.txt":      {"Kinds the API server of a minor can decode out of the store (registered types, served or not).", k8s},
+		"removed.txt":    {"API versions with their lifecycle: introduced, deprecated, removed (as announced, or earlier), replacement.", k8s + "; k8s.io/api " + strings.Join(lifecycles, " ")},
+		"kubeadm.txt":    {"What kubeadm of a release installs and reads.", k8s},
 	}
 	for name, head := range files {
 		lines := t.lines(name)

@@ -9,13 +9,15 @@ import (
 
 // tables is what is collected over all releases.
 type tables struct {
-	flag     map[[2]string][]int // component, flag
-	gate     map[string]map[int]gateSpec
-	plugin   map[string][]int
-	kind     map[string][]int // "group/version kind"
-	stored   map[string]int   // "group/version" and "group/version resource": the last minor that has storage for it
-	life     map[string]life
-	kubeadms []string
+	flag           map[[2]string][]int // component, flag
+	typ            map[string][]int    // "component flag type"
+	gate, etcdGate gateTable
+	plugin         map[string][]int
+	kind           map[string][]int // "group/version kind"
+	stored         map[string]int   // "group/version" and "group/version resource": the last minor that has storage for it
+	life           map[string]life
+	kubeadms       []string
+	newest         int // the last minor of Kubernetes that was read
 }
 
 type gateSpec struct {
@@ -36,7 +38,7 @@ func (g gateSpec) String() string {
 }
 
 func newTables() *tables {
-	return &tables{flag: map[[2]string][]int{}, gate: map[string]map[int]gateSpec{}, plugin: map[string][]int{}, kind: map[string][]int{}, stored: map[string]int{}, life: map[string]life{}}
+	return &tables{flag: map[[2]string][]int{}, typ: map[string][]int{}, gate: gateTable{}, etcdGate: gateTable{}, plugin: map[string][]int{}, kind: map[string][]int{}, stored: map[string]int{}, life: map[string]life{}}
 }
 
 func (t *tables) lines(name string) []string {
@@ -60,20 +62,41 @@ func (t *tables) lines(name string) []string {
 		}
 	case "kubeadm.txt":
 		out = slices.Clone(t.kubeadms)
-	case "gates.txt":
-		for name, by := range t.gate {
-			ms := slices.Sorted(maps.Keys(by))
-			var parts []string
-			for i := 0; i < len(ms); {
-				j := i
-				for j+1 < len(ms) && ms[j+1] == ms[j]+1 && by[ms[j+1]] == by[ms[i]] {
-					j++
-				}
-				parts = append(parts, ranges(ms[i:j+1])+":"+by[ms[i]].String())
-				i = j + 1
-			}
-			out = append(out, name+" "+strings.Join(parts, " "))
+	case "types.txt":
+		for k, ms := range t.typ {
+			out = append(out, k+" "+ranges(ms))
 		}
+	case "gates.txt":
+		out = t.gate.lines()
+	case "etcd-gates.txt":
+		out = t.etcdGate.lines()
+	}
+	return out
+}
+
+// A gateTable has feature gates by name and minor.
+type gateTable map[string]map[int]gateSpec
+
+func (t gateTable) add(name string, minor int, spec gateSpec) {
+	if t[name] == nil {
+		t[name] = map[int]gateSpec{}
+	}
+	t[name][minor] = spec
+}
+
+func (t gateTable) lines() (out []string) {
+	for name, by := range t {
+		ms := slices.Sorted(maps.Keys(by))
+		var parts []string
+		for i := 0; i < len(ms); {
+			j := i
+			for j+1 < len(ms) && ms[j+1] == ms[j]+1 && by[ms[j+1]] == by[ms[i]] {
+				j++
+			}
+			parts = append(parts, ranges(ms[i:j+1])+":"+by[ms[i]].String())
+			i = j + 1
+		}
+		out = append(out, name+" "+strings.Join(parts, " "))
 	}
 	return out
 }

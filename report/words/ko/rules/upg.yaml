@@ -76,8 +76,8 @@ UPG503:
   fix: {of: "045b3017", text: "업그레이드 전에 호스트를 cgroup v2로 부팅하십시오(systemd.unified_cgroup_hierarchy=1 또는 더 새로운 운영 체제). kubelet에 failCgroupV1: false를 설정하는 것은 미루는 것일 뿐입니다. 스왑은 끄거나 의도적으로 failSwapOn: false를 설정하십시오."}
 UPG504:
   title: {of: "e0513cb1", text: "컨테이너 런타임이 대상 버전에 비해 너무 낡음"}
-  why: {of: "67755ec3", text: "1.26부터 kubelet은 CRI v1만 쓰며, containerd는 1.6부터 이를 지원합니다. 1.38부터는 런타임에 cgroup 드라이버를 묻는데(RuntimeConfig) containerd 1.x는 답하지 않습니다. 그때까지 kubeadm은 경고합니다. dockershim은 1.24부터 없습니다."}
-  fix: {of: "a49fcf7c", text: "이 노드들의 런타임을 먼저 노드 하나씩 drain하고 업그레이드하십시오. containerd는 2.x, CRI-O는 1.28 이상입니다."}
+  why: {of: "8ed817ab", text: "1.26부터 kubelet은 CRI v1만 쓰며, containerd는 1.6부터 이를 지원합니다. 1.38부터는 런타임에 cgroup 드라이버를 묻는데(RuntimeConfig) containerd 1.x는 답하지 않습니다. 그때까지 kubeadm은 경고합니다. dockershim은 1.24부터 없습니다. CRI-O의 각 마이너 버전은 같은 마이너 버전의 Kubernetes용입니다. 1.36부터는 기능 게이트 ExtendWebSocketsToKubelet이 켜져 있으면 cri-dockerd 0.4.4 이하에서 kubectl exec가 실패합니다."}
+  fix: {of: "3f731c05", text: "이 노드들의 런타임을 먼저 노드 하나씩 drain하고 업그레이드하십시오. containerd는 2.x, CRI-O는 Kubernetes와 같은 마이너 버전입니다."}
 UPG303:
   title: {of: "15c3fd03", text: "업그레이드된 구성 요소가 파일을 찾지 못하거나 거부하게 됨"}
   why: {of: "685736fd", text: "kubeadm upgrade는 kubeadm-config로 매니페스트를 새로 쓰며, 이 노드에서 쓰인 적이 없는 플래그와 볼륨도 넣습니다. 그런 파일이 없거나 마운트되지 않았을 때, 또는 설정 파일의 apiVersion을 대상 버전이 더 이상 읽지 못할 때 구성 요소는 시작되지 않습니다."}
