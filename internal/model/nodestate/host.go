@@ -95,7 +95,8 @@ func mounts(c *analyze.Ctx) table {
 		if m.Size > 0 && m.FSType != "zfs" { // whose size is what the pool has left
 			size = bundle.FormatBytes(m.Size)
 		}
-		t[m.MountPoint] = item{value: redact.String(device) + " " + m.FSType, fields: fields{"options": cmp.Or(redact.String(m.Options), unknown), "size": size}, ref: ref}
+		options := redact.String(m.Options)
+		t[m.MountPoint] = item{value: redact.String(device) + " " + m.FSType, details: strings.Fields(options), fields: fields{"options": cmp.Or(options, unknown), "size": size}, ref: ref}
 	})
 }
 

@@ -23,7 +23,9 @@ import (
 var (
 	// podInterface matches what network plugins make for each pod, and kube-proxy's holder of Service addresses.
 	podInterface = lazyregexp.New(`^(?:veth|cali|lxc|azv|kube-ipvs|(?:eni|gke|tap)[0-9a-f]{8}|[0-9a-f]{15}$|[0-9a-f]{12}_h$|[a-z0-9-]{1,8}-[0-9a-f]{6}$)`)
-	// podNetwork matches their bridges and tunnels.
+	// hostBridge matches bridges whose names may begin or end like those, such as lxcbr0 and br-100200.
+	hostBridge = lazyregexp.New(`^(?:br|bridge)-|^[a-z]*br\d+(?:-|$)`)
+	// podNetwork matches the bridges and tunnels of network plugins.
 	podNetwork = lazyregexp.New(`^(?:cni\d|cbr0|flannel|tunl0|vxlan(?:-v6)?\.calico|wireguard\.cali|cilium_|weave|antrea-|ovn|kube-bridge)`)
 	// podChain matches the chains that kube-proxy and network plugins keep.
 	podChain = lazyregexp.New(`(?:^| )(?:KUBE-|cali-|CILIUM|CNI-|FLANNEL|WEAVE|ANTREA|kube-proxy |calico )`)
@@ -36,18 +38,25 @@ func automatic(prefix string) bool {
 	return err == nil && p.Addr().Is6() && (p.Addr().IsLinkLocalUnicast() || p.Addr().IsMulticast())
 }
 
+func ofPod(device string) bool {
+	return podInterface.MatchString(device) && !hostBridge.MatchString(device)
+}
+
 func interfaces(c *analyze.Ctx) table {
 	return tableOf(c, host.Interfaces, func(t table, i hostfacts.Interface, ref bundle.Ref) {
-		if podInterface.MatchString(i.Name) {
+		if ofPod(i.Name) {
 			return
 		}
 		x := item{value: "down", fields: fields{"MTU": strconv.Itoa(i.MTU)}, ref: ref}
 		if i.Up {
 			x.value = "up"
 		}
+		if i.MTU > 0 {
+			x.details = []string{"MTU " + x.fields["MTU"]}
+		}
 		for _, address := range i.Addresses {
 			if !automatic(address) {
-				x.fields[address] = report.Present
+				x.fields[address], x.details = report.Present, append(x.details, address)
 			}
 		}
 		t[i.Name] = x
@@ -58,7 +67,7 @@ func routes(c *analyze.Ctx) table {
 	toPods := podRanges(c)
 	return tableOf(c, host.Routes, func(t table, r hostfacts.Route, ref bundle.Ref) {
 		to, _ := netip.ParsePrefix(r.Destination) // no range contains an invalid one
-		ofPlugin := podInterface.MatchString(r.Interface) || podNetwork.MatchString(r.Interface) || r.Protocol == "bird" || r.Protocol == felix ||
+		ofPlugin := ofPod(r.Interface) || podNetwork.MatchString(r.Interface) || r.Protocol == "bird" || r.Protocol == felix ||
 			r.Type == "" && slices.ContainsFunc(toPods, func(p netip.Prefix) bool { return p.Contains(to.Addr()) && p.Bits() < to.Bits() })
 		if ofPlugin && to.Bits() != 0 || automatic(r.Destination) {
 			return

@@ -26,11 +26,15 @@ type Difference struct {
 // An item is one thing as a collection has it. Its zero value is a thing that does not exist.
 type item struct {
 	value    string
-	fields   fields // nil if they are not known
-	version  string // differs if it has changed in any way; "" if that is not known
+	details  []string // are shown with the value if the other collection lacks the thing
+	fields   fields   // nil if they are not known
+	version  string   // differs if it has changed in any way; "" if that is not known
 	modified time.Time
 	ref      bundle.Ref
 }
+
+// alone is the value of a thing that was added or removed.
+func (x item) alone() string { return strings.Join(append([]string{x.value}, x.details...), ", ") }
 
 // fields are settings by name.
 type fields map[string]string
@@ -117,6 +121,9 @@ func compare(what report.Property, was, is table, complete bool) (out []Differen
 			continue
 		}
 		d := Difference{NodeChange: report.NodeChange{What: what, Delta: report.Delta{Name: name, A: a.value, B: b.value}}, Modified: b.modified, Ref: cmp.Or(b.ref, a.ref)}
+		if a.value == "" || b.value == "" {
+			d.A, d.B = a.alone(), b.alone()
+		}
 		if a.fields != nil && b.fields != nil {
 			d.Fields = compareFields(a.fields, b.fields)
 		}
