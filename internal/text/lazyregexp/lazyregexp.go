@@ -8,6 +8,7 @@ package lazyregexp
 import (
 	"os"
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -36,8 +37,21 @@ func New(str string) *Regexp {
 	})
 	if inTest {
 		r.re()
+		made.Store(str, nil)
 	}
 	return r
+}
+
+// made has the patterns of a test's process as its keys.
+var made sync.Map
+
+// Patterns returns the patterns that New has been given so far, sorted. Outside of tests there are none.
+func Patterns() (all []string) {
+	for pattern := range made.Range {
+		all = append(all, pattern.(string))
+	}
+	slices.Sort(all)
+	return all
 }
 
 // warm is how many bytes a pattern reads before a DFA is worth making.
