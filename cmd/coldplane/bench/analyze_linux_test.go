@@ -36,10 +36,6 @@ func BenchmarkNodes(t *testing.B) {
 	timePeers(t, db, analyze(t, "of 3 nodes", peerNodes(t, db, 3)), analyze(t, "of 30 nodes", peerNodes(t, db, 30)))
 }
 
-func BenchmarkDigest(t *testing.B) {
-	timeInTurn(t, "demo", []*peer{analyze(t, "", demo), analyze(t, "-o digest", demo, "-o", "digest")})
-}
-
 func BenchmarkSmall(t *testing.B) {
 	timePeers(t, incident, &peer{name: "coldplane version", args: []string{clitest.Program(t), "version"}}, analyze(t, "of one root", incident+"/nodes/cp2"))
 }

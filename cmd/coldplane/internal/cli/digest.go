@@ -43,7 +43,7 @@ func evaluate(ctx context.Context, set *bundle.Set, o rules.Options, outs []outp
 		return nil, safe, err
 	}
 	if safe.Report = r; r == nil || !set.Redacted() {
-		safe.Report, err = rules.Evaluate(ctx, safe.view.Set, o)
+		safe.Report, _, err = safe.view.Analyze(func() (*report.Report, error) { return rules.Evaluate(ctx, safe.view.Set, o) })
 	}
 	return cmp.Or(r, safe.Report), safe, err
 }

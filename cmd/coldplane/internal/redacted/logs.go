@@ -22,28 +22,38 @@ import (
 
 // log redacts a log or the saved output of a command. Line numbers stay.
 func (v *View) log(f *bundle.File, c bundle.Content) result {
+	return v.masked(func(out io.Writer) error { return v.copyLog(out, f, c) })
+}
+
+// masked stores a text without what looks like a secret.
+func (v *View) masked(write func(io.Writer) error) result {
 	return v.spool(func(out io.Writer) error {
 		masker := redact.NewTextWriter(out)
-		blanker := &auditlog.Blanker{W: masker}
-		if j, err := journal.NewReader(c, c.Size(), "MESSAGE", "SYSLOG_IDENTIFIER", "_PID"); err == nil {
-			return cmp.Or(writeJournal(&allowlist.LineFilter{W: blanker, Keep: allowlist.UnitLine, Blank: true}, j, f.Node.Machine()), blanker.Flush(), masker.Flush())
-		}
-		text, done, err := unpack.Text(bundle.Reader(c))
-		if err != nil {
-			return err
-		}
-		defer done()
-		var w io.Writer = blanker
-		var in io.Reader = io.LimitReader(text, int64(scan.MaxBytes.Get())+1) // readers notice the byte beyond their limit
-		if keep, _ := allowlist.MachineLog(rotation.ReplaceAllString(f.Name(), "")); keep != nil && path.Dir(f.Origin) == "/var/log" {
-			w, in = &allowlist.LineFilter{W: blanker, Keep: keep, Blank: true}, io.MultiReader(in, strings.NewReader("\n"))
-		}
-		if !strings.HasPrefix(f.Origin, "/var/") && !collected(f) {
-			return cmp.Or(v.nodes[f.Node.Name].copyTerminal(w, in, f.PeekRef()), blanker.Flush(), masker.Flush())
-		}
-		_, err = io.Copy(w, in)
-		return cmp.Or(err, blanker.Flush(), masker.Flush())
+		return cmp.Or(write(masker), masker.Flush())
 	})
+}
+
+// copyLog writes the lines of a log that a bundle would hold, with their secrets.
+func (v *View) copyLog(out io.Writer, f *bundle.File, c bundle.Content) error {
+	blanker := &auditlog.Blanker{W: out}
+	if j, err := journal.NewReader(c, c.Size(), "MESSAGE", "SYSLOG_IDENTIFIER", "_PID"); err == nil {
+		return cmp.Or(writeJournal(&allowlist.LineFilter{W: blanker, Keep: allowlist.UnitLine, Blank: true}, j, f.Node.Machine()), blanker.Flush())
+	}
+	text, done, err := unpack.Text(bundle.Reader(c))
+	if err != nil {
+		return err
+	}
+	defer done()
+	var w io.Writer = blanker
+	var in io.Reader = io.LimitReader(text, int64(scan.MaxBytes.Get())+1) // readers notice the byte beyond their limit
+	if keep, _ := allowlist.MachineLog(rotation.ReplaceAllString(f.Name(), "")); keep != nil && path.Dir(f.Origin) == "/var/log" {
+		w, in = &allowlist.LineFilter{W: blanker, Keep: keep, Blank: true}, io.MultiReader(in, strings.NewReader("\n"))
+	}
+	if !strings.HasPrefix(f.Origin, "/var/") && !collected(f) {
+		return cmp.Or(v.nodes[f.Node.Name].copyTerminal(w, in, f.PeekRef()), blanker.Flush())
+	}
+	_, err = io.Copy(w, in)
+	return cmp.Or(err, blanker.Flush())
 }
 
 // rotation matches what logrotate adds to a name.

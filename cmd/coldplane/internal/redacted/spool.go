@@ -28,8 +28,8 @@ func (v *View) spool(write func(io.Writer) error) result {
 		stored = memory(s.held)
 		v.inMemory.Add(s.size)
 	}
-	_, err := v.scanner.Conceal(stored, 0, s.size)
-	return result{content: io.NewSectionReader(stored, 0, s.size), err: err}
+	places, err := v.scanner.Conceal(stored, 0, s.size)
+	return result{content: io.NewSectionReader(stored, 0, s.size), concealed: places > 0, err: err}
 }
 
 // A spill is a buffer that moves to a temporary file when it grows.

@@ -2,6 +2,7 @@ package redacted
 
 import (
 	"bufio"
+	"bytes"
 	"io"
 	"path"
 	"slices"
@@ -22,15 +23,16 @@ import (
 // copyTerminal redacts a saved text in parts that can be taken apart. Each part ends with a line.
 func (n *node) copyTerminal(w io.Writer, r io.Reader, file bundle.Ref) error {
 	const mostLines = 400_000
-	for in := bufio.NewReaderSize(r, 1<<20); ; {
-		var part strings.Builder
+	var part bytes.Buffer
+	for in := bufio.NewReaderSize(r, 1<<20); ; part.Reset() {
 		var err error
 		for lines := 0; (err == nil || err == bufio.ErrBufferFull) && lines < mostLines && part.Len() < transcript.MaxSize; lines++ {
 			var line []byte
 			line, err = in.ReadSlice('\n')
 			part.Write(line)
 		}
-		if _, failed := io.WriteString(w, n.maskTerminal(file, part.String())); failed != nil || err == io.EOF {
+		masked := struct{ io.Reader }{strings.NewReader(n.maskTerminal(file, part.String()))} // without WriteTo, for which each writer would hold all of it
+		if _, failed := io.Copy(w, masked); failed != nil || err == io.EOF {
 			return failed
 		} else if err != nil && err != bufio.ErrBufferFull {
 			return err
@@ -99,15 +101,31 @@ var (
 
 // isMessage reports an error, or a text that a signature knows. A word alone is neither.
 func isMessage(text string) bool {
-	return strings.Contains(strings.TrimSpace(text), " ") && !observation.Mistyped(text) && (observation.IsError(text) || slices.ContainsFunc(knownTexts(), func(known string) bool { return strings.Contains(text, known) }))
+	return strings.Contains(strings.TrimSpace(text), " ") && !observation.Mistyped(text) && (observation.IsError(text) || hasKnownText(text))
 }
 
-var knownTexts = sync.OnceValue(func() (texts []string) {
-	const shortest = 12 // a shorter one may be part of anything
-	for _, s := range signature.Table() {
-		texts = append(texts, s.Texts...)
+const shortestKnown = 12 // a shorter text may be part of anything
+
+func hasKnownText(text string) bool {
+	for byStart := knownTexts(); len(text) >= shortestKnown; text = text[1:] {
+		if slices.ContainsFunc(byStart[text[:shortestKnown]], func(known string) bool { return strings.HasPrefix(text, known) }) {
+			return true
+		}
 	}
-	return slices.DeleteFunc(texts, func(text string) bool { return len(text) < shortest })
+	return false
+}
+
+// knownTexts are those of the signatures, by their first bytes.
+var knownTexts = sync.OnceValue(func() map[string][]string {
+	byStart := map[string][]string{}
+	for _, s := range signature.Table() {
+		for _, text := range s.Texts {
+			if len(text) >= shortestKnown {
+				byStart[text[:shortestKnown]] = append(byStart[text[:shortestKnown]], text)
+			}
+		}
+	}
+	return byStart
 })
 
 func (n *node) maskBlock(b *observation.Block, with map[transcript.Line]string) {

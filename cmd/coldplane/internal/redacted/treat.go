@@ -52,6 +52,10 @@ func (v *View) treat(f *bundle.File, c bundle.Content) result {
 		return v.structured(f, c)
 	case auditlog.Is(unpack.Head(c, c.Size(), auditlog.HeadSize)):
 		return v.auditLog(c)
+	case isLog && v.drafting.Load():
+		r := v.draft(f, c)
+		r.forChecks = !whole
+		return r
 	case isLog, named(allowlist.SavedOutput.MatchString):
 		r := v.log(f, c)
 		r.forChecks = isLog && !whole

@@ -1,6 +1,6 @@
 // Package redacted presents any input as a bundle with the default options would hold it.
 //
-// The redaction lies below every reader, so that no search or selector sees a secret. A file that has no known treatment cannot be read.
+// The redaction lies below every reader, so that no search or selector sees a secret. View.Analyze is the one exception. A file that has no known treatment cannot be read.
 package redacted
 
 import (
@@ -37,6 +37,7 @@ type View struct {
 	logs     map[place]bool   // true if all of the file is log
 	files    sync.Map         // place to func() result
 	inMemory atomic.Int64     // bytes of redacted copies
+	drafting atomic.Bool      // while Analyze lets an analysis read drafts
 }
 
 // A node is what a node's original files say about the roles of the others.
@@ -57,7 +58,10 @@ type result struct {
 	content *io.SectionReader // nil if it is read as it is
 	// forChecks says that only the analysis may read it. A bundle has what is derived from it, such as the fingerprint of a key.
 	forChecks bool
-	err       error
+	concealed bool // it held a secret that is known from another file
+	// final is set if the content is a draft, and makes the redacted log of it.
+	final func() result
+	err   error
 }
 
 // Open makes the view. It scrubs the databases at once, because logs are searched for their Secrets, and any other file when it is first read.
@@ -135,7 +139,11 @@ func (v filter) Open(f *bundle.File, open func() (bundle.Content, error)) (bundl
 		}
 		return r
 	}))
-	switch r := once.(func() result)(); {
+	r := once.(func() result)()
+	if r.final != nil && !v.drafting.Load() {
+		r = r.final()
+	}
+	switch {
 	case r.err != nil:
 		return nil, r.err
 	case r.content == nil:
