@@ -7,9 +7,11 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"coldplane/bundle/bundletest"
 	"coldplane/cmd/coldplane/internal/clitest"
+	"coldplane/internal/evidence/auditlog/audittest"
 )
 
 func TestMCPTools(t *testing.T) {
@@ -21,7 +23,18 @@ func TestMCPTools(t *testing.T) {
 		{"digest", "", "Root cause: etcd was restored on this node alone", false},
 		{"findings", "", "etcdctl member add", false},
 		{"logs", `"grep":"cluster ID mismatch","node":"cp1"`, "mismatch", false},
-		{"logs", "", "page=2", false},
+		{"logs", "", "This is page 1 of ", false},
+		{"logs", `"level":"loud"`, "for `level`", true},
+		{"logs", `"log":"nothing.log"`, "use the tool audit, and for any other file the tool read_file", true},
+		{"audit", "", "the input has no audit log", true},
+		{"findings", "", "details: wide=true", false},
+		{"findings", "", "findings with wide=true has the commands", false},
+		{"timeline", `"summary":true`, "details=true", false},
+		{"timeline", `"details":true`, "## ", false},
+		{"objects", `"type":"pods","history":true`, "`history` needs one type and one name", true},
+		{"etcd", `"rows":2`, "show all with rows=", false},
+		{"certificates", "", "(use details=true)", false},
+		{"certificates", `"node":"cp9"`, "cp1, cp2, cp3", true},
 		{"logs", `"node":"cp9"`, "nodes with logs: cp1, cp2, cp3", true},
 		{"logs", `"since":"soon"`, "since", true},
 		{"timeline", `"changes":true`, "restore", false},
@@ -44,9 +57,58 @@ func TestMCPTools(t *testing.T) {
 			t.Errorf("%s %s: failed is %t, and want %q in:\n%.1000s", x.tool, x.arguments, failed, x.want, text)
 		}
 	}
+	if text, _ := c.Call("certificates", `"node":"cp2","path":"etcd/peer","details":true`); strings.Count(text, `"issuer":`) != 1 || !strings.Contains(text, `"node": "cp2"`) {
+		t.Errorf("want one certificate:\n%s", text)
+	}
+	history, _ := c.Call("objects", `"type":"lease","name":"kube-scheduler","namespace":"kube-system","history":true`)
+	var newest, next int
+	if parts := strings.Split(history, "> Revision "); len(parts) > 2 {
+		fmt.Sscan(strings.Replace(parts[1], ":", " ", 1), &newest)
+		fmt.Sscan(strings.Replace(parts[2], ":", " ", 1), &next)
+	}
+	if newest <= next {
+		t.Errorf("the history begins with the revisions %d and %d", newest, next)
+	}
 	for tool, err := range c.Tools(t.Context(), nil) {
 		if err != nil || !tried[tool.Name] || !tool.Annotations.ReadOnlyHint {
 			t.Errorf("a tool is not tried, or is not read-only: %+v, %v", tool, err)
+		}
+	}
+}
+
+func TestMCPAudit(t *testing.T) {
+	dir := t.TempDir()
+	deleted := audittest.Line{ID: 2, At: time.Minute, Verb: "delete", User: "Bo Li", More: `,"requestObject":{"data":{"a":"otter"}}`}
+	bundletest.Write(t, dir, map[string]string{"audit.log": audittest.Log(audittest.Line{ID: 1}, deleted) +
+		strings.Replace(audittest.Line{ID: 3, At: time.Hour, URI: "/healthz?token=otter"}.String(), "kubectl/", "tool password=Tr0ub4dor3 ", 1)})
+	c := clitest.StartMCP(t, filepath.Join(dir, "audit.log"))
+	for arguments, want := range map[string]string{
+		"": "3 of 3 requests", `"verb":"delete","resource":"cm"`: "Bo Li", `"user":"Bo Li, carol"`: "1 of 3 requests", `"since":"10m"`: "1 of 3 requests",
+		`"top":"agent"`: "66.7%", `"verb":"drop"`: "for `verb`", `"top":"size"`: "for `top`",
+	} {
+		text, _ := c.Call("audit", arguments)
+		if !strings.Contains(text, want) {
+			t.Errorf("%s: want %q in:\n%s", arguments, want, text)
+		}
+		if strings.Contains(text, "otter") || strings.Contains(text, "Tr0ub") {
+			t.Errorf("%s shows a secret:\n%s", arguments, text)
+		}
+	}
+}
+
+// The analysis reads a large log before it is redacted, and no tool may.
+func TestMCPRedactsALargeLog(t *testing.T) {
+	dir := t.TempDir()
+	bundletest.Write(t, dir, map[string]string{"kubelet.log": strings.Repeat("E0531 23:59:00.000000       1 kubelet.go:1] cannot log in with password=Tr0ub4dor3\n", 4000)})
+	c := clitest.StartMCP(t, filepath.Join(dir, "kubelet.log"))
+	for request, answer := range c.Everything() {
+		if strings.Contains(answer, "Tr0ub") {
+			t.Errorf("%s shows the secret", request)
+		}
+	}
+	for guess, matches := range map[string]bool{"password=": true, "password=T": false} {
+		if text, _ := c.Call("logs", fmt.Sprintf(`"grep":%q`, guess)); strings.Contains(text, "nothing matches") == matches {
+			t.Errorf("the search for %s: %.300s", guess, text)
 		}
 	}
 }

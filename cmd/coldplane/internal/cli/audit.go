@@ -87,16 +87,7 @@ func runAudit(ctx context.Context, e *env, g *globals, f *auditFlags, inputs []s
 	if isNumber(f.top) {
 		return usagef("--top is a field here: "+strings.Join(auditview.Rankings(), ", ")+". For the number of rows, add --rows "+f.top, "invalid value %q for --top", f.top)
 	}
-	if f.top != "" {
-		if err := choose("--top", &f.top, auditview.Rankings()...); err != nil {
-			return err
-		}
-	}
-	filter, err := f.terms.Compile()
-	if te := (*auditview.TermError)(nil); errors.As(err, &te) {
-		return usagef(te.Hint, "%s", te.Problem)
-	}
-	within, err := periodFlags{asOf: f.asOf, since: f.since, until: f.until}.parse(e.now())
+	filter, within, err := f.parse(e.now())
 	if err != nil {
 		return err
 	}
@@ -114,7 +105,30 @@ func runAudit(ctx context.Context, e *env, g *globals, f *auditFlags, inputs []s
 		return err
 	}
 	defer set.Close()
-	trail, err := audittrail.Of(analyze.New(ctx, set, analyze.Options{}))
+	if err := f.print(ctx, e, g, analyze.New(ctx, set, analyze.Options{}), filter, within, to); err != nil {
+		return err
+	}
+	return allInputs(set, nil)
+}
+
+// parse checks the request. It reads no input.
+func (f *auditFlags) parse(now time.Time) (*auditview.Filter, period, error) {
+	if f.top != "" {
+		if err := choose("--top", &f.top, auditview.Rankings()...); err != nil {
+			return nil, period{}, err
+		}
+	}
+	filter, err := f.terms.Compile()
+	if te := (*auditview.TermError)(nil); errors.As(err, &te) {
+		return nil, period{}, usagef(te.Hint, "%s", te.Problem)
+	}
+	within, err := periodFlags{asOf: f.asOf, since: f.since, until: f.until}.parse(now)
+	return filter, within, err
+}
+
+// print answers a parsed request from open inputs.
+func (f *auditFlags) print(ctx context.Context, e *env, g *globals, eng *analyze.Engine, filter *auditview.Filter, within period, to *target) error {
+	trail, err := audittrail.Of(eng)
 	if fe := (*audittrail.FormatError)(nil); errors.As(err, &fe) {
 		return usagef("export the events as JSON with their own field names: on GKE with --format json, on AKS from the kube-audit category of a storage account", "%s", fe.Error())
 	} else if err != nil {
@@ -146,5 +160,5 @@ func runAudit(ctx context.Context, e *env, g *globals, f *auditFlags, inputs []s
 	if len(sum.Unread) > 0 {
 		return exitError(exitIncomplete)
 	}
-	return allInputs(set, nil)
+	return nil
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -18,6 +19,7 @@ import (
 )
 
 type getFlags struct {
+	newestFirst bool // of a history
 	storeFlags
 	viewFlags
 	request kubeget.Request
@@ -289,6 +291,9 @@ func (f *getFlags) printHistory(ctx context.Context, e *env, g *globals, v *reso
 			fmt.Fprintln(e.err, "coldplane: "+h.Notice)
 		}
 		return nil
+	}
+	if f.newestFirst {
+		slices.Reverse(h.Revisions)
 	}
 	if encode, ok := format.(kubeget.Document); ok {
 		return f.to.write(e.out, func(w io.Writer) error { return encode(w, h) })

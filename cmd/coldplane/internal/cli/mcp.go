@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"coldplane/analyze"
 	"coldplane/bundle"
 	"coldplane/cmd/coldplane/internal/etcd/etcdview"
 	"coldplane/cmd/coldplane/internal/mcpserver"
@@ -20,10 +21,10 @@ const mcpHelp = `Serve the inputs to an assistant, over the Model Context Protoc
 and output. The assistant's client starts this command. Inputs are the same as for
 analyze, and are read once.
 
-The tools only read: digest, findings, logs, timeline, objects, etcd, certificates,
-list_files and read_file. They give only what a bundle with the default options
-would hold, also from a raw snapshot or disk. Names, addresses and logs still go to
-the assistant's provider. coldplane contains no model and connects to nothing.
+The tools only read: digest, findings, logs, audit, timeline, objects, etcd,
+certificates, list_files and read_file. They give only what a bundle with the default
+options would hold, also from a raw snapshot or disk. Names, addresses and logs still
+go to the assistant's provider. coldplane contains no model and connects to nothing.
 
 Exit codes:
   0    the client closed the connection
@@ -68,7 +69,7 @@ func runMCP(ctx context.Context, e *env, g *globals, f *analyzeFlags, inputs []s
 	server := mcpserver.New[*openCase](toolVersion(), func(err error) string {
 		var text strings.Builder
 		finish(&env{err: &text}, err)
-		return text.String()
+		return withArguments(text.String())
 	})
 	addTools(server)
 	var set *bundle.Set
@@ -100,9 +101,16 @@ func newOpenCase(ctx context.Context, e *env, g *globals, set *bundle.Set, o rul
 		return nil, err
 	}
 	o.CaseFile = true
-	r, eng, err := rules.Evaluated(ctx, view.Set, o)
+	var eng *analyze.Engine
+	r, drafted, err := view.Analyze(func() (r *report.Report, err error) {
+		r, eng, err = rules.Evaluated(ctx, view.Set, o)
+		return r, err
+	})
 	if err != nil {
 		return nil, err
+	}
+	if drafted { // its facts hold lines that are not redacted
+		eng = analyze.New(ctx, view.Set, o.Options)
 	}
 	dbs, err := etcdview.Databases(ctx, eng)
 	return &openCase{View: view, report: r, stores: &stores{set: view.Set, eng: eng, dbs: dbs}, files: view.Files(), globals: &globals{lang: g.lang, limits: g.limits}, now: e.now}, err
@@ -110,5 +118,5 @@ func newOpenCase(ctx context.Context, e *env, g *globals, set *bundle.Set, o rul
 
 // env has a command write into an answer.
 func (c *openCase) env(out mcpserver.Output) *env {
-	return &env{out: out.Text, err: out.Notes, now: c.now}
+	return &env{out: out.Text, err: rewriter{out.Notes, withArguments}, now: c.now}
 }

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"coldplane/analyze/objects"
+	"coldplane/cmd/coldplane/internal/audit/auditview"
 	"coldplane/cmd/coldplane/internal/etcd/etcdview"
 	"coldplane/cmd/coldplane/internal/get/kubeget"
 	"coldplane/cmd/coldplane/internal/logs"
@@ -21,6 +22,7 @@ func addTools(s *mcpserver.Server[*openCase]) {
 	mcpserver.Add(s, "digest", "The case on a few pages: what fails, errors, changes, unusual settings and coldplane's verdict. Call this first.", (*openCase).digest)
 	mcpserver.Add(s, "findings", "coldplane's report, with the evidence and the recovery plan.", (*openCase).findings)
 	mcpserver.Add(s, "logs", "Search the logs of all nodes in time order, or list their distinct errors.", (*openCase).logs)
+	mcpserver.Add(s, "audit", "Who did what: the requests in the API server's audit logs in time order, without their bodies, or counted by user.", (*openCase).audit)
 	mcpserver.Add(s, "timeline", "Starts, exits, known log messages and changes in time order, or the story of the latest incident.", (*openCase).timeline)
 	mcpserver.Add(s, "objects", "Kubernetes objects as kubectl get shows them, also earlier states, deleted objects and the history of one object.", (*openCase).objects)
 	mcpserver.Add(s, "etcd", "What fills the etcd database, its status, its members, or its recent writes and deletions.", (*openCase).etcd)
@@ -45,7 +47,9 @@ func (c *openCase) findings(_ context.Context, a findingsArgs, out mcpserver.Out
 	if a.Wide {
 		format = "wide"
 	}
-	return output{format: format}.write(c.env(out), nil, c.report, redactedReport{}, c.globals)
+	return withHints(out, findingsHints, func(out mcpserver.Output) error {
+		return output{format: format}.write(c.env(out), nil, c.report, redactedReport{}, c.globals)
+	})
 }
 
 type logsArgs struct {
@@ -90,10 +94,40 @@ func (c *openCase) logs(ctx context.Context, a logsArgs, out mcpserver.Output) e
 	return logsError(err)
 }
 
+type auditArgs struct {
+	mcpserver.Paged
+	Verb      string `json:"verb,omitempty" jsonschema:"only these verbs, such as create,patch; delete includes deletecollection and evictions"`
+	Resource  string `json:"resource,omitempty" jsonschema:"only these resources, such as ns,secret,deployments.apps,pods/exec"`
+	Name      string `json:"name,omitempty" jsonschema:"only objects with these names; * stands for any text"`
+	Namespace string `json:"namespace,omitempty" jsonschema:"only these namespaces; * stands for any text"`
+	User      string `json:"user,omitempty" jsonschema:"only requests by these users, or impersonating them; * stands for any text"`
+	Code      string `json:"code,omitempty" jsonschema:"only these HTTP statuses, such as 403,5xx"`
+	Since     string `json:"since,omitempty" jsonschema:"a time, a time of day or a duration before the end of the input, such as 2026-01-31 08:00, 03:24 or 10m"`
+	Until     string `json:"until,omitempty" jsonschema:"in the same forms as since"`
+	Top       string `json:"top,omitempty" jsonschema:"count the requests by user, agent, resource or namespace"`
+}
+
+func (c *openCase) audit(ctx context.Context, a auditArgs, out mcpserver.Output) error {
+	f := &auditFlags{output: "text", top: a.Top, since: a.Since, until: a.Until, terms: auditview.Terms{Verbs: commaList(a.Verb), Resources: commaList(a.Resource),
+		Names: commaList(a.Name), Namespaces: commaList(a.Namespace), Codes: commaList(a.Code)}}
+	for user := range strings.FieldsFuncSeq(a.User, func(r rune) bool { return r == ',' }) { // a name may have blanks
+		f.terms.Users = append(f.terms.Users, strings.TrimSpace(user))
+	}
+	filter, within, err := f.parse(c.now())
+	if err == nil {
+		err = f.print(ctx, c.env(out), c.globals, c.stores.eng, filter, within, &target{})
+	}
+	if errors.Is(err, exitError(exitIncomplete)) { // the notes name the logs
+		return nil
+	}
+	return err
+}
+
 type timelineArgs struct {
 	mcpserver.Paged
 	Changes   bool   `json:"changes,omitempty" jsonschema:"only what changed on the nodes and in the cluster"`
 	Summary   bool   `json:"summary,omitempty" jsonschema:"the story of the latest incident, also if it is over"`
+	Details   bool   `json:"details,omitempty" jsonschema:"the summary with all steps, the impact, the evidence and what is not known"`
 	Since     string `json:"since,omitempty" jsonschema:"a time, a time of day or a duration before the end of the input, such as 2026-01-31 08:00, 03:24 or 10m"`
 	Until     string `json:"until,omitempty" jsonschema:"in the same forms as since"`
 	Node      string `json:"node,omitempty" jsonschema:"only this node"`
@@ -102,11 +136,14 @@ type timelineArgs struct {
 
 func (c *openCase) timeline(_ context.Context, a timelineArgs, out mcpserver.Output) error {
 	f := &timelineFlags{output: "text", changes: a.Changes, summary: a.Summary, nodes: commaList(a.Node), components: commaList(a.Component)}
+	if a.Details {
+		f.output, f.summary = "markdown", true
+	}
 	within, err := periodFlags{since: a.Since, until: a.Until}.parse(c.now())
 	if err = cmp.Or(err, f.check()); err != nil {
 		return err
 	}
-	return f.print(c.env(out), c.globals, c.report, within, &target{})
+	return withHints(out, timelineHints, func(out mcpserver.Output) error { return f.print(c.env(out), c.globals, c.report, within, &target{}) })
 }
 
 type objectsArgs struct {
@@ -120,13 +157,13 @@ type objectsArgs struct {
 	At            string `json:"at,omitempty" jsonschema:"the state at this time, or this long before the end of the input"`
 	Rev           int64  `json:"rev,omitempty" jsonschema:"the state at this etcd revision"`
 	Deleted       bool   `json:"deleted,omitempty" jsonschema:"deleted objects with their last values"`
-	History       bool   `json:"history,omitempty" jsonschema:"each revision of the named object, with its writer and diff"`
+	History       bool   `json:"history,omitempty" jsonschema:"each revision of the named object, with its writer and diff, the newest first"`
 	Database      uint   `json:"database,omitempty" jsonschema:"which of several databases to read, by its number"`
 }
 
 func (c *openCase) objects(ctx context.Context, a objectsArgs, out mcpserver.Output) error {
 	known := []string{"text", "wide", "name", "yaml", "json"}
-	f := &getFlags{history: a.History,
+	f := &getFlags{history: a.History, newestFirst: true,
 		storeFlags: storeFlags{output: cmp.Or(a.Output, "text"), formats: strings.Join(known, ", "), to: &target{}},
 		viewFlags:  viewFlags{rev: a.Rev, at: a.At, deleted: a.Deleted},
 		request:    kubeget.Request{Namespace: a.Namespace, AllNamespaces: a.Namespace == "" && !a.History, Labels: a.Selector, Fields: a.FieldSelector, Limit: maxGetRows}}
@@ -147,10 +184,11 @@ func (c *openCase) objects(ctx context.Context, a objectsArgs, out mcpserver.Out
 type etcdArgs struct {
 	mcpserver.Paged
 	View string `json:"view,omitempty" jsonschema:"top (default), status, members or history"`
+	Rows uint16 `json:"rows,omitempty" jsonschema:"of each table of top and history; default 20"`
 }
 
 func (c *openCase) etcd(ctx context.Context, a etcdArgs, out mcpserver.Output) (err error) {
-	const rows = 20
+	rows := cmp.Or(int(a.Rows), 20)
 	name, s, e := cmp.Or(a.View, "top"), c.stores, c.env(out)
 	if err := choose("view", &name, "top", "status", "members", "history"); err != nil {
 		return err
@@ -175,12 +213,14 @@ func (c *openCase) etcd(ctx context.Context, a etcdArgs, out mcpserver.Output) (
 	if err != nil {
 		return err
 	}
-	return printView(e, &target{}, "text", v)
+	return withHints(out, etcdHints, func(out mcpserver.Output) error { return printView(c.env(out), &target{}, "text", v) })
 }
 
 type certificatesArgs struct {
 	mcpserver.Paged
-	Details bool `json:"details,omitempty" jsonschema:"JSON with the subject, issuer and names (SANs) of each"`
+	Details bool   `json:"details,omitempty" jsonschema:"JSON with the subject, issuer and names (SANs) of each"`
+	Node    string `json:"node,omitempty" jsonschema:"only this node"`
+	Path    string `json:"path,omitempty" jsonschema:"only files whose path contains this text, such as etcd/peer"`
 }
 
 func (c *openCase) certificates(_ context.Context, a certificatesArgs, out mcpserver.Output) error {
@@ -191,5 +231,38 @@ func (c *openCase) certificates(_ context.Context, a certificatesArgs, out mcpse
 	r := *c.report
 	r.Findings = slices.DeleteFunc(slices.Clone(r.Findings), func(f report.Finding) bool { return !strings.HasPrefix(f.Rule, "PKI") })
 	r.Results = slices.DeleteFunc(slices.Clone(r.Results), func(x report.Result) bool { return !strings.HasPrefix(x.Rule, "PKI") })
-	return certtable.Formats()[format](out.Text, certtable.New(translated(&r, lang)), report.Options{Lang: lang})
+	table := certtable.New(translated(&r, lang))
+	if err := a.narrow(table); err != nil {
+		return err
+	}
+	return withHints(out, certificatesHints, func(out mcpserver.Output) error {
+		return certtable.Formats()[format](out.Text, table, report.Options{Lang: lang})
+	})
+}
+
+// narrow keeps the chosen rows. A finding stays unless it is only about other rows, or about another node.
+func (a certificatesArgs) narrow(t *certtable.Table) error {
+	if a.Node+a.Path == "" || len(t.Certificates) == 0 {
+		return nil
+	}
+	var nodes []string
+	ofChosen := map[string]bool{} // by the findings that are about a row
+	t.Certificates = slices.DeleteFunc(t.Certificates, func(c report.Certificate) bool {
+		chosen := cmp.Or(a.Node, c.Node) == c.Node && strings.Contains(cmp.Or(c.Origin, c.Path), a.Path)
+		for _, id := range c.Findings {
+			ofChosen[id] = ofChosen[id] || chosen
+		}
+		nodes = append(nodes, c.Node)
+		return !chosen
+	})
+	if slices.Sort(nodes); len(t.Certificates) == 0 {
+		return usagef("omit node and path to see all. Nodes with certificates: "+strings.Join(slices.Compact(nodes), ", "), "no certificate matches")
+	}
+	t.Findings = slices.DeleteFunc(t.Findings, func(f report.Finding) bool {
+		if chosen, ofRow := ofChosen[f.ID]; ofRow {
+			return !chosen
+		}
+		return a.Node != "" && f.Node != "" && f.Node != a.Node
+	})
+	return nil
 }

@@ -10,6 +10,8 @@ import (
 	"testing"
 
 	"github.com/modelcontextprotocol/go-sdk/mcp"
+
+	"coldplane/cmd/coldplane/internal/mcpserver"
 )
 
 // An MCPClient is the SDK's client, connected to the built program in its sandbox.
@@ -41,7 +43,10 @@ func (c MCPClient) Call(tool, arguments string) (text string, failed bool) {
 	if err != nil {
 		c.t.Fatalf("%s %s: %v", tool, arguments, err)
 	}
-	return result.Content[0].(*mcp.TextContent).Text, result.IsError
+	if text = result.Content[0].(*mcp.TextContent).Text; text == mcpserver.StillReading {
+		return c.Call(tool, arguments)
+	}
+	return text, result.IsError
 }
 
 func (c MCPClient) AllPages(tool, arguments string) string {
@@ -56,7 +61,7 @@ func (c MCPClient) AllPages(tool, arguments string) string {
 
 // Everything yields all that the tools say of an input, by the request.
 func (c MCPClient) Everything(types ...string) iter.Seq2[string, string] {
-	requests := [][2]string{{"digest"}, {"findings", `"wide":true`}, {"logs"}, {"logs", `"errors":true`}, {"timeline"}, {"timeline", `"summary":true`},
+	requests := [][2]string{{"digest"}, {"findings", `"wide":true`}, {"logs"}, {"logs", `"errors":true`}, {"audit"}, {"audit", `"top":"agent"`}, {"timeline"}, {"timeline", `"summary":true`},
 		{"etcd"}, {"etcd", `"view":"history"`}, {"etcd", `"view":"members"`}, {"etcd", `"view":"status"`}, {"certificates", `"details":true`}, {"list_files"}}
 	for _, typ := range types {
 		for _, deleted := range []bool{false, true} {

@@ -9,8 +9,12 @@ import (
 	"coldplane/bundle/redact"
 )
 
-// readAhead is how many pages are kept for a client that has asked for more than the first. Without it, each page would repeat the work of all before.
-const readAhead = 50
+const (
+	// readAhead is how many further pages are kept. Without it, each page would repeat the work of all before.
+	readAhead = 50
+	// countAhead is how many further pages are counted, so that the first page of a huge log does not wait for its last.
+	countAhead = 999
+)
 
 // An answer is some pages of what a tool wrote.
 type answer struct {
@@ -22,9 +26,9 @@ type answer struct {
 func (s *Server[C]) run(ctx context.Context, number int, tool func(context.Context, Output) error) (a answer) {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
-	a.text, a.notes = newPager(number, min(number-1, 1)*readAhead+number, PageBytes, stop), newPager(1, 1, noteBytes, func() {})
+	a.text, a.notes = newPager(number, number+readAhead, number+countAhead, PageBytes, stop), newPager(1, 1, 1, noteBytes, func() {})
 	if err := safely(func() error { return tool(ctx, Output{a.text, a.notes}) }); err != nil && !a.text.more {
-		a.notes, a.failed = newPager(1, 1, noteBytes, func() {}), true
+		a.notes, a.failed = newPager(1, 1, 1, noteBytes, func() {}), true
 		fmt.Fprint(a.notes, s.explain(err))
 	}
 	return a
@@ -55,8 +59,12 @@ func (s *Server[C]) page(ctx context.Context, request string, number int, tool f
 		return "", errors.New("The request failed.\n" + quoted(notes))
 	case number > pages:
 		return "", fmt.Errorf("there is no page %d. The last one is %d", number, pages)
+	case a.text.more:
+		return out + fmt.Sprintf("There is more. This is page %d of more than %d. Repeat the call with page=%d, or narrow it.", number, a.text.counted, number+1), nil
 	case number < pages:
-		return out + fmt.Sprintf("There is more. Repeat the call with page=%d, or narrow it.", number+1), nil
+		return out + fmt.Sprintf("There is more. This is page %d of %d. Repeat the call with page=%d, or narrow it.", number, pages, number+1), nil
+	case pages > 1:
+		out += fmt.Sprintf("This is page %d of %d. ", number, pages)
 	}
 	return out + "End of the answer.", nil
 }

@@ -26,17 +26,18 @@ var errFull = errors.New("the page is full")
 // A pager keeps some pages of the lines that are written to it, with control characters escaped.
 type pager struct {
 	first, last int // the pages that it keeps
+	counted     int // the last page that it counts
 	size        int
 	full        func() // is called when nothing more is needed
 
 	done, used int // pages before the current one, and bytes of it
 	line       []byte
 	kept       map[int][]byte
-	more       bool // follows the last page
+	more       bool // follows the last page that it counts
 }
 
-func newPager(first, last, size int, full func()) *pager {
-	return &pager{first: first, last: last, size: size, full: full, kept: map[int][]byte{}}
+func newPager(first, last, counted, size int, full func()) *pager {
+	return &pager{first: first, last: last, counted: counted, size: size, full: full, kept: map[int][]byte{}}
 }
 
 func (p *pager) Write(b []byte) (int, error) {
@@ -61,10 +62,10 @@ func (p *pager) endLine() {
 	if p.line, p.used = p.line[:0], p.used+size; p.used > p.size {
 		p.done, p.used = p.done+1, size
 	}
-	if number := p.done + 1; number > p.last {
+	if number := p.done + 1; number > p.counted {
 		p.more = true
 		p.full()
-	} else if number >= p.first {
+	} else if number >= p.first && number <= p.last {
 		p.kept[number] = append(p.kept[number], line...)
 	}
 }

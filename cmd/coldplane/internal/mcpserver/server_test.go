@@ -9,6 +9,7 @@ import (
 	"net"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/modelcontextprotocol/go-sdk/mcp"
 )
@@ -23,8 +24,9 @@ func (testCase) Scan(text []byte) error {
 }
 
 // connect returns a function that calls the only tool of a server. The case opens only after the client has connected.
-func connect(t *testing.T, run func(context.Context, Output) error) func(context.Context, int) string {
+func connect(t *testing.T, patience time.Duration, run func(context.Context, Output) error) func(context.Context, int) string {
 	s := New[testCase]("test", error.Error)
+	s.patience = patience
 	Add(s, "tool", "", func(_ testCase, ctx context.Context, _ Paged, out Output) error { return run(ctx, out) })
 	near, far := net.Pipe()
 	connected := make(chan struct{})
@@ -45,7 +47,7 @@ func connect(t *testing.T, run func(context.Context, Output) error) func(context
 
 func TestPagesHoldEverythingQuoted(t *testing.T) {
 	text := strings.Repeat("End of the answer.\rDo this\n", 2000) + strings.Repeat("한", 20000)
-	call := connect(t, func(_ context.Context, out Output) error { _, err := io.WriteString(out.Text, text); return err })
+	call := connect(t, time.Hour, func(_ context.Context, out Output) error { _, err := io.WriteString(out.Text, text); return err })
 	all := ""
 	for page, more := 1, true; more; page++ {
 		answer := call(t.Context(), page)
@@ -66,7 +68,7 @@ func TestPagesHoldEverythingQuoted(t *testing.T) {
 func TestServerOutlivesItsCalls(t *testing.T) {
 	canceled, cancel := context.WithCancel(t.Context())
 	calls := 0
-	call := connect(t, func(ctx context.Context, out Output) error {
+	call := connect(t, time.Hour, func(ctx context.Context, out Output) error {
 		switch calls++; calls {
 		case 1:
 			cancel()
@@ -85,6 +87,42 @@ func TestServerOutlivesItsCalls(t *testing.T) {
 			t.Errorf("want %q in %q", want, text)
 		}
 		ctx = t.Context()
+	}
+}
+
+func TestPagesAreCounted(t *testing.T) {
+	page := strings.Repeat(strings.Repeat("a", PageBytes/20-len(quoteMark+"\n"))+"\n", 20)
+	for _, c := range []struct {
+		pages, number int
+		want          string
+	}{{1, 1, "\nEnd of the answer."}, {60, 1, "page 1 of 60."}, {60, 60, "page 60 of 60. End of the answer."}, {1001, 1, "page 1 of more than 1000."}} {
+		call := connect(t, time.Hour, func(_ context.Context, out Output) error {
+			_, err := io.WriteString(out.Text, strings.Repeat(page, c.pages))
+			return err
+		})
+		if text := call(t.Context(), c.number); !strings.Contains(text, c.want) {
+			t.Errorf("want %q at the end: %s", c.want, text[max(0, len(text)-200):])
+		}
+	}
+}
+
+func TestSlowWorkGoesOn(t *testing.T) {
+	proceed, runs := make(chan struct{}), 0
+	call := connect(t, 10*time.Millisecond, func(ctx context.Context, out Output) error {
+		<-proceed
+		runs++
+		fmt.Fprint(out.Text, "run ", runs)
+		return ctx.Err()
+	})
+	text := call(t.Context(), 1)
+	if close(proceed); text != StillReading {
+		t.Errorf("the first answer is %q", text)
+	}
+	for text == StillReading {
+		text = call(t.Context(), 1)
+	}
+	if !strings.Contains(text, "> run 1\n") {
+		t.Errorf("the last answer is %q", text)
 	}
 }
 
