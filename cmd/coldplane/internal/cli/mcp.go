@@ -4,6 +4,7 @@ import (
 	"context"
 	"os"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -89,7 +90,8 @@ func runMCP(ctx context.Context, e *env, g *globals, f *analyzeFlags, inputs []s
 type openCase struct {
 	*redacted.View
 	report  *report.Report
-	stores  *stores
+	eng     *analyze.Engine
+	stores  func() (*stores, error)
 	files   []*bundle.File
 	globals *globals
 	now     func() time.Time
@@ -112,8 +114,14 @@ func newOpenCase(ctx context.Context, e *env, g *globals, set *bundle.Set, o rul
 	if drafted { // its facts hold lines that are not redacted
 		eng = analyze.New(ctx, view.Set, o.Options)
 	}
-	dbs, err := etcdview.Databases(ctx, eng)
-	return &openCase{View: view, report: r, stores: &stores{set: view.Set, eng: eng, dbs: dbs}, files: view.Files(), globals: &globals{lang: g.lang, limits: g.limits}, now: e.now}, err
+	databases := sync.OnceValues(func() (*stores, error) {
+		dbs, err := etcdview.Databases(ctx, eng)
+		return &stores{set: view.Set, eng: eng, dbs: dbs}, err
+	})
+	if !drafted { // the search for databases opens logs too, and would wait for their redaction
+		_, err = databases()
+	}
+	return &openCase{View: view, report: r, eng: eng, stores: databases, files: view.Files(), globals: &globals{lang: g.lang, limits: g.limits}, now: e.now}, err
 }
 
 // env has a command write into an answer.

@@ -86,7 +86,7 @@ func (c *openCase) logs(ctx context.Context, a logsArgs, out mcpserver.Output) e
 	}
 	within, err := periodFlags{since: a.Since, until: a.Until}.parse(c.now())
 	if err = cmp.Or(err, q.Compile()); err == nil {
-		err = f.print(ctx, c.env(out), c.globals, c.stores.eng, within, &target{})
+		err = f.print(ctx, c.env(out), c.globals, c.eng, within, &target{})
 	}
 	if errors.Is(err, exitError(exitIncomplete)) { // the notes name the logs
 		return nil
@@ -115,7 +115,7 @@ func (c *openCase) audit(ctx context.Context, a auditArgs, out mcpserver.Output)
 	}
 	filter, within, err := f.parse(c.now())
 	if err == nil {
-		err = f.print(ctx, c.env(out), c.globals, c.stores.eng, filter, within, &target{})
+		err = f.print(ctx, c.env(out), c.globals, c.eng, filter, within, &target{})
 	}
 	if errors.Is(err, exitError(exitIncomplete)) { // the notes name the logs
 		return nil
@@ -178,7 +178,11 @@ func (c *openCase) objects(ctx context.Context, a objectsArgs, out mcpserver.Out
 	if err != nil {
 		return getError(err, "the input", false)
 	}
-	return f.print(ctx, e, c.globals, c.stores, "the input", format)
+	s, err := c.stores()
+	if err != nil {
+		return err
+	}
+	return f.print(ctx, e, c.globals, s, "the input", format)
 }
 
 type etcdArgs struct {
@@ -189,8 +193,12 @@ type etcdArgs struct {
 
 func (c *openCase) etcd(ctx context.Context, a etcdArgs, out mcpserver.Output) (err error) {
 	rows := cmp.Or(int(a.Rows), 20)
-	name, s, e := cmp.Or(a.View, "top"), c.stores, c.env(out)
+	name, e := cmp.Or(a.View, "top"), c.env(out)
 	if err := choose("view", &name, "top", "status", "members", "history"); err != nil {
+		return err
+	}
+	s, err := c.stores()
+	if err != nil {
 		return err
 	}
 	if len(s.dbs) == 0 {
