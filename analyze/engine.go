@@ -38,6 +38,11 @@ type Options struct {
 	// NoChecksum leaves the SHA-256 at the end of a snapshot unchecked, which is most of
 	// the time that reading one takes. It is for callers that only want its objects.
 	NoChecksum bool
+	// SkipHashCheck checks the pages and records of a snapshot among the inputs, but not its SHA-256. The rules say so.
+	SkipHashCheck bool
+	// Assume, when set, is asked in the place of a slow check that nearly always holds. If it answers true
+	// without waiting for the check, the caller must discard all results unless the check holds.
+	Assume func(holds func() bool) bool
 
 	// Signatures are searched for in the same pass over the logs as the built-in ones. They
 	// are found only by name, and change no other fact.
@@ -149,6 +154,17 @@ func (c *Ctx) Jobs() int { return c.engine.opts.Jobs }
 
 // NoChecksum reports that snapshots are not to be hashed; see Options.
 func (c *Ctx) NoChecksum() bool { return c.engine.opts.NoChecksum }
+
+// SkipHashCheck reports that snapshots are judged without their SHA-256; see Options.
+func (c *Ctx) SkipHashCheck() bool { return c.engine.opts.SkipHashCheck }
+
+// Assume returns the result of a slow check, or true while it is assumed to hold; see Options.
+func (c *Ctx) Assume(holds func() bool) bool {
+	if assume := c.engine.opts.Assume; assume != nil {
+		return assume(holds)
+	}
+	return holds()
+}
 
 // Signatures are the log texts to search for besides the built-in ones; see Options.
 func (c *Ctx) Signatures() []signature.Signature { return c.engine.opts.Signatures }

@@ -44,6 +44,19 @@ func Evaluate(ctx context.Context, set *bundle.Set, o Options) (*report.Report, 
 // Evaluated is Evaluate for callers that go on asking: the engine holds every
 // fact that was computed.
 func Evaluated(ctx context.Context, set *bundle.Set, o Options) (*report.Report, *analyze.Engine, error) {
+	if o.Assume != nil {
+		return evaluated(ctx, set, o)
+	}
+	var assumed assumptions
+	o.Assume = assumed.add
+	r, e, err := evaluated(ctx, set, o)
+	if assumed.confirm() || err != nil {
+		return r, e, err
+	}
+	return evaluated(ctx, set, o) // now each check is waited for
+}
+
+func evaluated(ctx context.Context, set *bundle.Set, o Options) (*report.Report, *analyze.Engine, error) {
 	a, err := newAnalysis(ctx, set, o)
 	if err != nil {
 		return nil, nil, err

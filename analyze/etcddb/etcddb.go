@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"sync"
 	"sync/atomic"
 
 	"golang.org/x/sync/errgroup"
@@ -42,6 +41,7 @@ type DB struct {
 	Kine bool
 
 	verdict *dbcheck.Verdict // a pointer keeps DB comparable
+	backup  bool             // one of Backups, on which plans rest
 	content bundle.Content
 	stamp   bundle.Stamp // when the pass began
 }
@@ -287,20 +287,16 @@ func (d *DB) pass(c *analyze.Ctx) error {
 		return nil
 	}
 	var done atomic.Int64
-	var judge sync.WaitGroup
-	judged, matches := d.Saved() && !c.NoChecksum(), make(chan bool, 1)
-	if judged {
-		judge.Go(func() { // the context's error is returned below
-			verdict, _ := dbcheck.CheckSummed(c.Context(), content, content.Size(), func() bool { return <-matches })
-			d.verdict = &verdict
-		})
+	options := etcdstore.Options{Workers: c.Jobs(), Progress: func(bytes int64) { c.Reading(d.File.Path, done.Add(bytes), content.Size()) }}
+	var judge func(*etcdstore.Store) dbcheck.Verdict
+	if d.Saved() && !c.NoChecksum() {
+		judge = d.startJudging(c, &options)
 	}
-	s, err := etcdstore.Read(c.Context(), content, content.Size(), etcdstore.Options{
-		Workers: c.Jobs(), Trailer: judged,
-		Progress: func(bytes int64) { c.Reading(d.File.Path, done.Add(bytes), content.Size()) },
-	})
-	matches <- err == nil && s.Trailer == etcdstore.TrailerOK
-	if judge.Wait(); c.Context().Err() != nil {
+	s, err := etcdstore.Read(c.Context(), content, content.Size(), options)
+	if judge != nil {
+		d.verdict = new(judge(s))
+	}
+	if c.Context().Err() != nil {
 		return c.Context().Err()
 	}
 	if err != nil {

@@ -42,7 +42,7 @@ var Backups = &analyze.Fact[DBs]{
 		for _, f := range slices.CompactFunc(found, func(a, b *bundle.File) bool { return a.Origin == b.Origin }) {
 			wanted := len(out) < bundle.MaxBackups || len(out) < maxTried && f.Size%512 == sha256.Size && !slices.ContainsFunc(out, (*DB).verified)
 			if wanted && f.Mode.IsRegular() && isEtcd(c.Context(), f) {
-				db := &DB{File: f}
+				db := &DB{File: f, backup: true}
 				if err := db.read(c); err != nil {
 					return nil, err
 				}
@@ -55,7 +55,7 @@ var Backups = &analyze.Fact[DBs]{
 
 // verified reports whether the file is a snapshot that restores, with a checksum that matches.
 func (d *DB) verified() bool {
-	return d.Store != nil && d.Verdict().Restorability == dbcheck.Restorable
+	return d.Store != nil && !d.Unchecked() && d.Verdict().Restorability == dbcheck.Restorable
 }
 
 // Kept is the newest of Backups; nil without one.

@@ -36,7 +36,7 @@ func readAll(t testing.TB, data []byte) (*Store, map[recSum]place, error) {
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), hang)
 	defer cancel()
-	s, err := Read(ctx, bytes.NewReader(data), int64(len(data)), Options{Workers: 1, visit: visit})
+	s, err := Read(ctx, bytes.NewReader(data), int64(len(data)), Options{Workers: 1, Visit: func() func(*boltpage.Elem) { return visit }})
 	return s, recs, err
 }
 

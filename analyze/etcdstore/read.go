@@ -41,7 +41,7 @@ func Read(ctx context.Context, r io.ReaderAt, size int64, o Options) (*Store, er
 		check.Add(1)
 		go func() {
 			defer check.Done()
-			s.Trailer = checkTrailer(ctx, r, dbSize)
+			s.Trailer = CheckTrailer(ctx, r, size)
 		}()
 	}
 	err = s.pass(ctx, o)
@@ -102,20 +102,23 @@ func (s *Store) pass(ctx context.Context, o Options) error {
 // of parts that no pointer reaches.
 func (s *Store) scanKeys(ctx context.Context, w *boltpage.Walk, keys *boltpage.Leaves, o Options) ([]*worker, error) {
 	s.table = newKeyTable()
-	ws := []*worker{s.newWorker()}
-	ws[0].visit = o.visit
-	so := boltpage.ScanOptions{Workers: o.Workers, Head: recordHead}
-	if keys != nil {
+	var ws []*worker
+	addWorker := func(int) func(*boltpage.Elem) {
+		k := s.newWorker()
+		if o.Visit != nil {
+			k.visit = o.Visit()
+		}
+		ws = append(ws, k)
+		return k.record
+	}
+	so := boltpage.ScanOptions{Workers: o.Workers, Head: recordHead, InOrder: o.Visit != nil}
+	if keys == nil {
+		addWorker(0)
+	} else {
 		if leaves := int64(keys.Len()); o.Progress != nil && leaves > 0 {
 			so.Progress = func(pages int) { o.Progress(s.Size * int64(pages) / leaves) }
 		}
-		ws = ws[:0]
-		if err := w.Scan(ctx, keys, so, func(int) func(*boltpage.Elem) {
-			k := s.newWorker()
-			k.visit = o.visit
-			ws = append(ws, k)
-			return k.record
-		}); err != nil {
+		if err := w.Scan(ctx, keys, so, addWorker); err != nil {
 			return nil, err
 		}
 		keys.Release()
@@ -244,13 +247,13 @@ func (s *Store) newWorker() *worker {
 }
 
 func (w *worker) record(e *boltpage.Elem) {
+	if w.visit != nil {
+		w.visit(e)
+	}
 	main, sub, tomb, ok := parseRevKey(e.Key)
 	if !ok || sub > 1<<32-1 {
 		w.undecoded++
 		return
-	}
-	if w.visit != nil {
-		w.visit(e)
 	}
 	w.records++
 	n := int64(len(e.Key) + e.ValLen)

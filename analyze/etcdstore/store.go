@@ -18,8 +18,9 @@ type Options struct {
 	// Progress, when set, is called from several goroutines with the share of the
 	// file, in bytes, that was done since its last call.
 	Progress func(bytes int64)
-
-	visit func(*boltpage.Elem) // tests: every record of the key bucket, one worker
+	// Visit, when set, is called once for each worker, in the order of their ranges of the key bucket.
+	// The worker gives each of its records to the result. In an undamaged file, they come in the order of their keys.
+	Visit func() func(*boltpage.Elem)
 }
 
 // A Store is what one pass found. It keeps its file for later reads and is safe

@@ -60,10 +60,13 @@ func (s *Store) Scrubbed() bool {
 	return string(b[:]) == redact.TrailerWasGood || string(b[:]) == redact.TrailerWasWrong
 }
 
-// checkTrailer hashes the first n bytes and compares with the 32 behind them.
-func checkTrailer(ctx context.Context, r io.ReaderAt, n int64) Trailer {
+// CheckTrailer compares the SHA-256 of a snapshot's pages with the one behind them.
+func CheckTrailer(ctx context.Context, r io.ReaderAt, size int64) Trailer {
+	if !dbcheck.HasChecksum(size) {
+		return TrailerNone
+	}
 	var want [trailerLen]byte
-	if got, _ := r.ReadAt(want[:], n); got < trailerLen {
+	if got, _ := r.ReadAt(want[:], size-trailerLen); got < trailerLen {
 		return TrailerUnreadable
 	}
 	switch string(want[:]) { // a scrubbed copy says what the original's was
@@ -72,7 +75,7 @@ func checkTrailer(ctx context.Context, r io.ReaderAt, n int64) Trailer {
 	case redact.TrailerWasWrong:
 		return TrailerMismatch
 	}
-	switch ok, err := dbcheck.ChecksumMatches(ctx, r, n+trailerLen); {
+	switch ok, err := dbcheck.ChecksumMatches(ctx, r, size); {
 	case ctx.Err() != nil:
 		return TrailerUnchecked
 	case err != nil:

@@ -94,6 +94,9 @@ func integrity(p *analyze.Pass) error {
 			say(report.Medium, msg.Sprintf("Snapshot %s is not a backup of a Kubernetes cluster. The file is intact, but it has no %s.", file, msg.List(gone, 0)), analyze.See(m.db.Ref(), fmt.Sprintf("%d live keys", m.s.Live)))
 			continue
 		}
+		if m.db.Unchecked() {
+			p.Unknown(bundle.KindStore, m.node, bundle.Undecided, msg.Const("the snapshot's SHA-256 checksum was not checked"))
+		}
 		if restorability == dbcheck.BadTrailer {
 			say(report.Medium, msg.Sprintf("Snapshot %s can be restored only with --skip-hash-check. All its pages are intact, but %s.", file, m.s.RestMessage()), analyze.See(m.db.Ref(), bundle.FormatBytes(m.s.Size)))
 			continue
@@ -120,7 +123,7 @@ func refusedRestore(p *analyze.Pass) (logs.At, bool) {
 // newestIntact returns the snapshot with the highest revision that restores as it is, or nil.
 func newestIntact(files []member) (newest *member) {
 	for i, m := range files {
-		if m.s == nil || m.db.Verdict().Restorability != dbcheck.Restorable || len(required(m.s)) > 0 {
+		if m.s == nil || m.db.Unchecked() || m.db.Verdict().Restorability != dbcheck.Restorable || len(required(m.s)) > 0 {
 			continue
 		}
 		if newest == nil || m.s.Current() > newest.s.Current() {

@@ -170,6 +170,8 @@ func restorable(db *etcddb.DB) (state msg.Text, flawless bool) {
 		return msg.Text("It is damaged."), false
 	case db.Scrubbed():
 		return msg.Text("This copy is scrubbed, so only its original is restorable."), r == dbcheck.Restorable && len(s.Alarms) == 0
+	case db.Unchecked():
+		return msg.Text("Its pages are intact, but its SHA-256 checksum was not checked."), false
 	case r != dbcheck.Restorable:
 		return msg.Text("It is restorable with --skip-hash-check."), false
 	case len(s.Alarms) > 0:

@@ -15,7 +15,7 @@ import (
 )
 
 // lastRelease is the commit that every benchmark of whole commands is compared with.
-const lastRelease = "3384b566d320c6661b62822e1e9135d19011862f"
+const lastRelease = "181e68c040188ab847eded69f26b9f0f6ab1ebac"
 
 // A contender is one build of coldplane in a benchmark.
 type contender struct{ name, bin string }

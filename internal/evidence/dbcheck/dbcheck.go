@@ -79,9 +79,8 @@ func StartChecksum(ctx context.Context, r io.ReaderAt, size int64) (matches func
 // CheckSummed is Check for a caller that computes the checksum anyway.
 func CheckSummed(ctx context.Context, r io.ReaderAt, size int64, matches func() bool) (Verdict, error) {
 	var v Verdict
-	sum := trailerOf(r, size)
-	scrubbed := sum == redact.TrailerWasGood || sum == redact.TrailerWasWrong
-	f, err := boltpage.Open(r, size-int64(len(sum)))
+	scrubbed := false
+	f, err := boltpage.Open(r, size-int64(len(trailerOf(r, size))))
 	if err != nil {
 		v.Damage = []msg.Text{msg.Sprintf("not readable as an etcd database: %s", err.Error())}
 	} else {
@@ -90,8 +89,15 @@ func CheckSummed(ctx context.Context, r io.ReaderAt, size int64, matches func() 
 			return v, err
 		}
 		v.Original, v.Damage = p.judge()
-		scrubbed = scrubbed || p.scrubbed
+		scrubbed = p.scrubbed
 	}
+	return v.withTrailer(r, size, f, scrubbed, matches), ctx.Err()
+}
+
+// withTrailer completes the verdict of a file's pages by what follows them.
+func (v Verdict) withTrailer(r io.ReaderAt, size int64, f *boltpage.File, scrubbed bool, matches func() bool) Verdict {
+	sum := trailerOf(r, size)
+	scrubbed = scrubbed || sum == redact.TrailerWasGood || sum == redact.TrailerWasWrong
 	switch {
 	case HasChecksum(size) && sum != redact.TrailerWasGood && !matches():
 		v.trailer = msg.Text("the SHA-256 at the end does not match the content")
@@ -109,5 +115,5 @@ func CheckSummed(ctx context.Context, r io.ReaderAt, size int64, matches func() 
 	if v.Restorability = v.Original; scrubbed {
 		v.Restorability = Scrubbed
 	}
-	return v, ctx.Err()
+	return v
 }

@@ -27,6 +27,7 @@ type analyzeFlags struct {
 	target, failOn       string
 	periodFlags
 	strict, noDigest, gate bool
+	noChecksum             bool
 	given                  func(flag string) bool
 	baseline, domains      string
 	second                 string
@@ -52,6 +53,7 @@ func (f *analyzeFlags) add(fs *pflag.FlagSet) {
 	fs.StringVar(&f.domains, "domains", "", "YAML file that maps failure domains to nodes, e.g. rack-a: [cp1, cp2] (QRM104)")
 	fs.StringArrayVar(&f.sets, "set", nil, "set a rule parameter, as RULE.NAME=VALUE (repeatable)")
 	fs.BoolVar(&f.noDigest, "no-digest", false, "do not compute the SHA-256 of the inputs")
+	fs.BoolVar(&f.noChecksum, "no-checksum", false, "as --no-digest, and do not check the SHA-256 at the end of a snapshot either")
 	secondFlag(fs, &f.second)
 	fs.IntVar(&f.jobs, "jobs", 0, "number of parallel workers (default: number of CPUs)")
 }
@@ -128,6 +130,7 @@ func runAnalyze(ctx context.Context, e *env, g *globals, f *analyzeFlags, inputs
 	}
 	e.paceGC()
 	from := f.source.options(e, g)
+	f.noDigest = f.noDigest || f.noChecksum
 	from.Digest, from.Progress = !f.noDigest, show.input
 	from.Stdin, from.Now = e.in, e.now()
 	set, err := bundle.Open(ctx, inputs, from)
@@ -175,6 +178,9 @@ func runAnalyze(ctx context.Context, e *env, g *globals, f *analyzeFlags, inputs
 	}
 	for _, p := range set.Problems {
 		fmt.Fprintf(e.err, "coldplane: %s: %s (the other inputs were analyzed)\n", visible(p.Evidence), visible(p.Detail))
+	}
+	if f.noChecksum && !g.quiet {
+		fmt.Fprintln(e.err, "coldplane: --no-checksum: a snapshot's SHA-256 was not checked. Run coldplane verify before you rely on it")
 	}
 	e.denied(g, r)
 	e.failedCustomRules(r)
@@ -344,6 +350,6 @@ func (f *analyzeFlags) options(e *env, g *globals) (o rules.Options, fail report
 		AsOf:   o.AsOf, Zone: o.Zone, Target: o.Target, LatestPatch: strings.Count(f.target, ".") == 1, Now: e.now(), Params: cfg.Params, Domains: cfg.Domains, Jobs: f.jobs,
 		Defect: func(what string, stack []byte) { log.Error(what, "stack", string(stack)) },
 	}
-	o.Version = toolVersion()
+	o.Version, o.SkipHashCheck = toolVersion(), f.noChecksum
 	return o, fail, nil
 }

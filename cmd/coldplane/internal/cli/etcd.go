@@ -25,6 +25,7 @@ import (
 // storeFlags are what the commands over etcd databases share.
 type storeFlags struct {
 	anySource   bool // only objects are wanted: an input without a database is not an error, and no checksum is verified
+	noChecksum  bool // the view does not tell whether a snapshot can be restored
 	output, out string
 	source
 	formats    string
@@ -136,7 +137,7 @@ func openStores(ctx context.Context, e *env, g *globals, f *storeFlags, inputs [
 	}
 	show := newProgress(e, g)
 	defer show.done()
-	s := &stores{to: to, set: set, eng: analyze.New(ctx, set, analyze.Options{Now: e.now(), Jobs: f.jobs, Helper: helper, Reading: show.reading, NoChecksum: f.anySource})}
+	s := &stores{to: to, set: set, eng: analyze.New(ctx, set, analyze.Options{Now: e.now(), Jobs: f.jobs, Helper: helper, Reading: show.reading, NoChecksum: f.anySource || f.noChecksum})}
 	if s.dbs, err = etcdview.Databases(ctx, s.eng); err != nil {
 		s.close()
 		return nil, err

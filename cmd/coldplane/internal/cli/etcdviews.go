@@ -41,7 +41,7 @@ compares with the directory that etcd is configured with, and who uses it.
 }
 
 func newEtcdTop(e *env, g *globals) *cobra.Command {
-	f := &storeFlags{}
+	f := &storeFlags{noChecksum: true}
 	c := &cobra.Command{
 		Use:   "top INPUT...",
 		Short: "Show space usage by resource type, namespace and key",

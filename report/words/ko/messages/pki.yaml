@@ -271,6 +271,8 @@
 "It is damaged.": "손상되었습니다."
 "It is restorable, but contains an alarm (RST104).": "복원할 수 있지만 알람이 들어 있습니다(RST104)."
 "It is restorable with --skip-hash-check.": "--skip-hash-check로 복원할 수 있습니다."
+"Its pages are intact, but its SHA-256 checksum was not checked.": "페이지는 온전하지만 SHA-256 체크섬은 검사하지 않았습니다."
+"the snapshot's SHA-256 checksum was not checked": "스냅샷의 SHA-256 체크섬을 검사하지 않음"
 "It is restorable.": "복원할 수 있습니다."
 "%s has no permissions in the restored cluster. It belongs to group %s, but etcd has no ClusterRoleBinding of that name. Evidence of the restore: %s.": "복원된 클러스터에서 %s에 권한이 없습니다. 그룹 %s에 속하지만 etcd에 같은 이름의 ClusterRoleBinding이 없습니다. 복원의 근거: %s."
 "etcd's log shows a restore at %s": "etcd 로그에 %s의 복원이 기록됨"
