@@ -49,17 +49,32 @@ func (a *readAhead) fill(r io.Reader) {
 }
 
 func (a *readAhead) Read(p []byte) (int, error) {
+	b, err := a.next(len(p))
+	return copy(p, b), err
+}
+
+// next returns up to n bytes without copying them. They are valid until the next call.
+func (a *readAhead) next(n int) ([]byte, error) {
 	if len(a.rest) == 0 {
 		next, ok := <-a.filled
 		if !ok {
-			return 0, a.err
+			return nil, a.err
 		}
 		a.free <- a.chunk
 		a.chunk, a.rest = next, next
 	}
-	n := copy(p, a.rest)
-	a.rest = a.rest[n:]
-	return n, nil
+	b := a.rest[:min(n, len(a.rest))]
+	a.rest = a.rest[len(b):]
+	return b, nil
+}
+
+// nextBlock reads as many bytes as buf has room for, or fewer. Those of a readAhead are not copied into it.
+func nextBlock(r io.Reader, buf []byte) ([]byte, error) {
+	if a, ok := r.(*readAhead); ok {
+		return a.next(len(buf))
+	}
+	n, err := io.ReadFull(r, buf)
+	return buf[:n], err
 }
 
 // stop returns when the stream is no longer read.

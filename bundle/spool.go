@@ -59,13 +59,13 @@ func (s *spool) write(r io.Reader, size int64, buf []byte) (contentSource, error
 	}
 	start, pos := s.end, s.end
 	for left := size; left > 0; {
-		n, err := io.ReadFull(r, buf[:min(int64(len(buf)), left)])
-		if n > 0 {
-			if !allZero(buf[:n]) {
+		block, err := nextBlock(r, buf[:min(int64(len(buf)), left)])
+		if n := len(block); n > 0 {
+			if !allZero(block) {
 				if s.used+int64(n) > s.limit {
 					return nil, errSpoolFull
 				}
-				if _, werr := f.WriteAt(buf[:n], pos); werr != nil {
+				if _, werr := f.WriteAt(block, pos); werr != nil {
 					if errors.Is(werr, syscall.ENOSPC) || errors.Is(werr, syscall.EDQUOT) || errors.Is(werr, syscall.EFBIG) {
 						return nil, fmt.Errorf("%w: %w", errSpoolFull, werr)
 					}

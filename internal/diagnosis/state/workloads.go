@@ -81,13 +81,16 @@ func workloads(c *analyze.Ctx, apiUnreachable bool) Status {
 
 // stoppedSince reports a node with workload pods that was restarted after their status was stored, or that runs no container.
 func stoppedSince(c *analyze.Ctx, s *objects.Set, stored time.Time) bool {
-	pods, _ := s.WorkloadPods()
 	return slices.ContainsFunc(c.Nodes(), func(n *bundle.Node) bool {
 		h, _ := health.OnNode.Of(c, n) // always there
 		v, err := cri.OnNode.Of(c, n)
 		idle := err == nil && v.Listed && !slices.ContainsFunc(v.Containers, func(x *cri.Container) bool { return x.State == cri.Running })
-		return (h.Booted.After(stored) || idle && h.End.After(stored)) &&
-			slices.ContainsFunc(pods.Items, func(p objects.Object[corev1.Pod]) bool { return p.Value.Spec.NodeName == n.Name })
+		idleSince := idle && h.End.After(stored)
+		if !h.Booted.After(stored) && !idleSince {
+			return false
+		}
+		pods, _ := s.WorkloadPods() // decoding them is slow
+		return slices.ContainsFunc(pods.Items, func(p objects.Object[corev1.Pod]) bool { return p.Value.Spec.NodeName == n.Name })
 	})
 }
 
