@@ -27,6 +27,7 @@ func TestAnalyze(t *testing.T) {
 		"an escaped line":    {lines: entry + `"password:\nTr0ub4dor3"`, quote: "Tr0ub4dor3", secret: true},
 		"a word of a block":  {lines: "password: |\n" + strings.Repeat("  first\n", 9) + "  otter", quote: "otter", secret: true},
 		"a line of a key":    {lines: entry + "-----BEGIN PRIVATE KEY-----\n" + strings.Repeat(entry+"AAAA\n", 9) + entry + key + "\n" + entry + "-----END PRIVATE KEY-----", quote: key, secret: true},
+		"only short words":   {lines: "password: |\n  p@s$w0r!", quote: "p@s$w0r!", cited: 2, secret: true},
 		"only a cited place": {lines: entry + "otter\npassword: |\n  otter\n" + entry + "otter", quote: "otter", cited: 3, secret: true},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -57,8 +57,11 @@ func (w *wording) placesIn(ctx context.Context, log *io.SectionReader) (places [
 		if len(line) == 0 {
 			return nil, err
 		}
-		cited := w.cited[number]
-		eachWord(line, func(start, end int, hash uint16) {
+		cited, shortest := w.cited[number], shortestWord
+		if cited { // a password may have only short words between its punctuation
+			shortest = 1
+		}
+		eachWord(line, shortest, func(start, end int, hash uint16) {
 			word, at := line[start:end], span{offset + int64(start), offset + int64(end)}
 			if cited {
 				places = append(places, at)
@@ -139,7 +142,7 @@ func (w *wording) leaks(text []byte, offset int64, words []span) bool {
 		if bytes.Equal(text[start:end], masked[start:end]) || !w.hasEndOf(text[start:end]) {
 			return false
 		}
-		if !ordinary.Match(text[start:end]) {
+		if end-start >= shortestWord && !ordinary.Match(text[start:end]) {
 			return true
 		}
 		from, to := lineAround(text, start) // the analysis has overwritten it, if its own line shows it to be a secret

@@ -20,7 +20,7 @@ type wording struct {
 func wordingOf(report any) *wording {
 	w := &wording{words: map[string]bool{}, cited: map[int]bool{}, seen: map[reflect.Value]bool{}}
 	w.add(reflect.ValueOf(report))
-	eachWord(w.text, func(start, end int, hash uint16) { w.words[string(w.text[start:end])], w.hashes[hash] = true, true })
+	eachWord(w.text, shortestWord, func(start, end int, hash uint16) { w.words[string(w.text[start:end])], w.hashes[hash] = true, true })
 	return w
 }
 
@@ -75,7 +75,7 @@ var inWord = func() (t [256]bool) {
 }()
 
 // eachWord yields the runs of letters and digits. The letter of an escape such as \n is no part of one.
-func eachWord(text []byte, yield func(start, end int, hash uint16)) {
+func eachWord(text []byte, shortest int, yield func(start, end int, hash uint16)) {
 	for i := 0; i < len(text); i++ {
 		if text[i] == '\\' && i+1 < len(text) && bytes.IndexByte([]byte("nrt"), text[i+1]) >= 0 {
 			i++
@@ -85,7 +85,7 @@ func eachWord(text []byte, yield func(start, end int, hash uint16)) {
 		for ; i < len(text) && inWord[text[i]]; i++ {
 			hash = hash*31 + uint16(text[i])
 		}
-		if i-start >= shortestWord {
+		if i-start >= shortest {
 			yield(start, i, hash)
 		}
 		if i > start {
