@@ -169,6 +169,9 @@ func groupResource(typ string) string {
 }
 
 func (c *encryptionConfig) ruleIndex(resource string) int {
+	if slices.Contains(neverEncrypted, resource) {
+		return -1
+	}
 	name, group, _ := strings.Cut(resource, ".")
 	for i, r := range c.Rules {
 		if slices.ContainsFunc(r.Resources, func(x string) bool {
@@ -221,3 +224,6 @@ func (c *encryptionConfig) Names() []msg.Text {
 	slices.Sort(out)
 	return slices.Compact(out)
 }
+
+// neverEncrypted are the API server's own records. They have no REST API, so not even a wildcard covers them.
+var neverEncrypted = []string{"ranges", "masterleases", "peerserverleases", "health"}
