@@ -13,11 +13,22 @@ import (
 	"coldplane/internal/tools/testenv"
 )
 
-// The latest bundle has only what is left of the effects. The broken file is in the one before.
+// The broken file is only in the bundle before the latest.
 func TestCauseOutlivesItsRepair(t *testing.T) {
 	t.Parallel()
 	bundles := corpusArgs(t, "../timer/*.tar.zst")
-	const cause = `As of the bundle of 2027-01-02 22:35:\d\dZ: cp1: kube-controller-manager cannot start, because the file /etc/kubernetes/controller-manager.conf is missing`
+	const missing = `cp1: kube-controller-manager cannot start, because the file /etc/kubernetes/controller-manager.conf is missing`
+	expectText(t, flatOutput(t, append([]string{"analyze"}, bundles...)...), "^RECOVERED .* Cause "+missing, "Issue a new controller-manager.conf")
+
+	// Without the log of the new process, nothing shows that its crash loop has ended.
+	latest := t.TempDir()
+	unpack(t, bundles[1], latest)
+	logs, _ := filepath.Glob(latest + "/var/log/pods/*/kube-controller-manager/12.log")
+	if len(logs) != 1 || os.Remove(logs[0]) != nil {
+		t.Fatal("cannot remove", logs)
+	}
+	bundles[1] = latest
+	const cause = `As of the bundle of 2027-01-02 22:35:\d\dZ: ` + missing
 	expectText(t, flatOutput(t, append([]string{"analyze"}, bundles...)...), "Incident at 2027-01-02 22:33 UTC: "+cause, "Issue a new controller-manager.conf")
 	expectText(t, flatOutput(t, append([]string{"timeline", "--summary"}, bundles...)...), "Cause: "+cause, "ONGOING.*Cause: not found")
 }

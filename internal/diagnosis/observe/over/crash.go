@@ -74,10 +74,21 @@ func (j *Judge) MayCrashAgain(name report.ComponentName, why report.Reason) bool
 		return false
 	case reason.ClassOf(why) == reason.Config: // it would have exited at once
 		return false
+	case j.outlivedItsStart(run, prev) && !c.Broken:
+		return false
 	case (ofData || silent) && !prev.Ready() && run.Ready() && !c.Broken:
 		return false
 	}
 	return !run.Began().IsZero() && !j.End.IsZero() && j.End.Sub(run.Began()) < calm
+}
+
+// outlivedItsStart reports a run that has served for a while, after a container that exited as it started.
+func (j *Judge) outlivedItsStart(run, prev process.Run) bool {
+	const atOnce, aWhile = 2 * time.Second, 20 * time.Second
+	if prev.Container == nil || prev.Began().IsZero() || prev.Lasted() > atOnce {
+		return false
+	}
+	return run.Ready() && !run.Began().IsZero() && j.End.Sub(run.Began()) >= aWhile
 }
 
 // inLoop reports restarts in a row. The kubelet's count includes those of other days, but its
