@@ -19,7 +19,7 @@ import (
 type probes struct {
 	reads       int                // authenticated reads that succeeded
 	failedReads []analyze.Evidence // and those that did not
-	denied      int                // of these, the ones whose credential was refused
+	denied      int                // of these, the ones whose credential was not accepted
 	// endpoint is the first failure at the address that clients use, at whichever step.
 	endpoint *Status
 	served   bool // a read succeeded there
@@ -51,7 +51,7 @@ func (e *evidence) probes() (out probes) {
 				first = &fromWorker
 			case rung.Step == "get" && failed:
 				out.failedReads = append(out.failedReads, seen)
-				if rung.Denied() {
+				if rung.Status == http.StatusUnauthorized {
 					out.denied++
 				}
 			case rung.Step == "get":

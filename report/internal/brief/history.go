@@ -58,11 +58,20 @@ func lastChange(o report.Outage, say *words.Words) string {
 		}
 	}
 	what := strings.TrimSuffix(located(changes[best].Node, report.Sentence(changes[best].Text)), ".")
-	if best < len(changes)-1 {
-		return say.T("The last related change before the failure: %s.", what)
+	switch {
+	case best == len(changes)-1:
+		return say.T("The last change before the failure: %s.", what)
+	case nearness(o.Cause, changes[best]) == onItsNode:
+		return say.T("The last change on that node before the failure: %s.", what)
 	}
-	return say.T("The last change before the failure: %s.", what)
+	return say.T("The last related change before the failure: %s.", what)
 }
+
+const (
+	unrelated = iota
+	onItsNode
+	citedByIt
+)
 
 // nearness ranks how much a change has to do with a cause, which may be nil.
 func nearness(c *report.Cause, m report.Moment) int {
@@ -72,11 +81,11 @@ func nearness(c *report.Cause, m report.Moment) int {
 	}
 	switch {
 	case c == nil:
-		return 0
+		return unrelated
 	case m.Evidence != nil && slices.ContainsFunc(c.Evidence, cited):
-		return 2
+		return citedByIt
 	case m.Node == c.Node:
-		return 1
+		return onItsNode
 	}
-	return 0
+	return unrelated
 }
