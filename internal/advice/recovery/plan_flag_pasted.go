@@ -75,8 +75,8 @@ func (c *cluster) failedPod(root *report.Finding) report.ComponentName {
 func (a editUnseen) against(text string) *plan {
 	newest := releases.NearestMinor(string(a.component), math.MaxInt)
 	if m := refusedGate.FindStringSubmatch(text); m != nil {
-		p, _, _ := releases.FeatureGate(m[1], newest)
-		if meant := releases.MeantGate(m[1], newest); p == releases.Never && meant != "" {
+		p, _, _ := releases.GateOf(string(a.component), m[1], newest)
+		if meant := releases.MeantGateOf(string(a.component), m[1], newest); p == releases.Never && meant != "" {
 			return a.renameItem("feature-gates", m[1], meant)
 		}
 		return a.removeItem("feature-gates", m[1])

@@ -44,3 +44,9 @@ func TestPluginThatExistsIsNeverRemoved(t *testing.T) {
 		}
 	}
 }
+
+func TestMisspelledGateOfEtcdIsCorrected(t *testing.T) {
+	if p := (editUnseen{component: component.Etcd}).against("unrecognized feature gate: InitialCoruptCheck"); !strings.Contains(p.title.String(), "InitialCorruptCheck") {
+		t.Error(p.title)
+	}
+}

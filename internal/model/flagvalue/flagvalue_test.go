@@ -24,7 +24,7 @@ func TestRefusals(t *testing.T) {
 		"kube-apiserver --event-ttl=2562048h":                                   "at most 2562047h",
 		"kube-scheduler --kube-api-burst=-2147483649":                           "at least -2147483648",
 		"kube-scheduler --kube-api-qps=1e39":                                    "at most 3.4028235e+38",
-		"kube-scheduler --v=-1": "at least 0",
+		"kube-scheduler --v=-1":                                                 "at least 0",
 		"kubelet --max-pods=2147483648":                                         "at most 2147483647",
 		"etcd --heartbeat-interval=500":                                         "five heartbeat intervals",
 		"etcd --heartbeat-interval=500 --election-timeout=2500":                 "",
