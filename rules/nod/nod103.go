@@ -78,12 +78,11 @@ func clockWrong(p *analyze.Pass) error {
 		}
 	}
 	if n, err := logs.OnNode.Try(p, p.Node()); err == nil {
-		looked = true
 		stepped(p, n)
 		notYetValid(p, n)
 	}
-	if !peerClocks(p) && !looked {
-		p.Unknown(bundle.KindHost, p.Node(), bundle.NotCollected, "the status of the time service, or logs")
+	if !peerClocks(p) && !looked { // logs can show a wrong clock, but not a right one
+		p.Unknown(bundle.KindHost, p.Node(), bundle.NotCollected, "the status of the time service")
 	}
 	return nil
 }
