@@ -158,3 +158,20 @@ func (r *Report) HasHistory() bool {
 	}
 	return false
 }
+
+// APIReturned is when the API worked again, if that was well before the rest. It is nil otherwise.
+func (o Outage) APIReturned() (back *time.Time) {
+	const well = 30 * time.Second
+	for _, x := range o.Impact {
+		if x.Function != FunctionAPI {
+			continue
+		}
+		if x.To == nil || o.To == nil || o.To.Sub(*x.To) < well {
+			return nil
+		}
+		if back == nil || x.To.After(*back) {
+			back = x.To
+		}
+	}
+	return back
+}

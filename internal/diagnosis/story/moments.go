@@ -41,6 +41,9 @@ func ofEvent(e report.Event, part report.Part) report.Moment {
 // moments tells an incident: what was changed, what failed first and next, what was done, and when all worked again.
 func (c *cluster) moments(in state.Incident, o report.Outage, why *explanation) []report.Moment {
 	out := slices.Concat(c.changesBefore(in, why), c.failures(in, o, why), c.changesDuring(in, why))
+	if back := o.APIReturned(); back != nil {
+		out = append(out, *moment(*back, report.PartEffect, "", msg.Text("The API worked again."), analyze.Evidence{}, c.engine))
+	}
 	if in.Overtaken {
 		out = append(out, *moment(in.To, report.PartEffect, "", msg.Text("The next incident began before this one was over."), analyze.Evidence{}, c.engine))
 	} else if c.unresolved(in) != nil {

@@ -46,6 +46,8 @@ type Brief struct {
 	Coverage string        // how many checks ran
 	Hidden   int           // findings that are not shown
 	Footer   string        // Coverage, and the flag that shows more
+
+	repair string // the last sentence of Detail, if that tells the change before a recovery
 }
 
 // Of makes the brief of a report whose texts are already in the language of say.

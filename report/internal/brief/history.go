@@ -18,7 +18,7 @@ func (b *Brief) history(r *report.Report, say *words.Words) {
 		switch {
 		case o.To == nil && (o.Cause == nil || o.Cause.Finding != ""), i < len(all)-most:
 		case i == len(all)-1 && b.Past: // the rest of it is told
-			b.Detail = strings.TrimSpace(b.Detail + " " + change)
+			b.Detail = strings.Join(slices.DeleteFunc([]string{strings.TrimSpace(strings.TrimSuffix(b.Detail, b.repair)), change, b.repair}, func(s string) bool { return s == "" }), " ")
 		default:
 			cause := o.Summary + " " + say.T("The cause was not found.")
 			if o.Cause != nil {

@@ -40,6 +40,9 @@ func (b *Brief) recovered(r *report.Report, say *words.Words) {
 	}
 	when := say.T("That lasted %s, from %s to %s.", say.Duration(report.Lasted(o.From, *o.To)), dated(r, say, o.From, time.TimeOnly), say.Local(*o.To).Format(time.TimeOnly)+" "+say.Zone(*o.To))
 	told := []string{o.Summary, when}
+	if back := o.APIReturned(); back != nil {
+		told = append(told, say.T("The API itself was back at %s.", say.Local(*back).Format(time.TimeOnly)))
+	}
 	if o.EndedLater {
 		told = append(told, say.T("It may have ended later."))
 	}
@@ -57,6 +60,7 @@ func (b *Brief) recovered(r *report.Report, say *words.Words) {
 	if unresolved(o) || b.Label != strings.ToUpper(say.T("unknown")) && hasRecovered(r) {
 		if b.Label == "OK" {
 			told = append([]string{say.T("The control plane has recovered.")}, told...)
+			b.Next = "" // the step for some risk would read as the remedy
 		}
 		b.Title, b.Heading, told = strings.Join(told, " "), say.T("Cause"), nil
 		cause = cmp.Or(o.Cause, &report.Cause{}).Text
@@ -70,7 +74,8 @@ func (b *Brief) recovered(r *report.Report, say *words.Words) {
 		told, b.Root, b.Evidence = append(told, say.T("The cause was not found.")), nil, nil
 	}
 	if m := o.Repair(); m != nil && !tells(o.Cause, m) {
-		told = append(told, say.T("The last change before the recovery (%s): %s.", cmp.Or(m.Node, say.T("cluster")), strings.TrimSuffix(report.Sentence(m.Text), ".")))
+		b.repair = say.T("The last change before the recovery (%s): %s.", cmp.Or(m.Node, say.T("cluster")), strings.TrimSuffix(report.Sentence(m.Text), "."))
+		told = append(told, b.repair)
 	}
 	b.Past, b.Detail = true, strings.Join(told, " ")
 }

@@ -359,6 +359,7 @@
 "Also not valid: %s.": "함께 유효하지 않음: %s."
 "Incident at %s: %s": "%s의 장애: %s"
 "The last change on that node before the failure: %s.": "장애 직전 해당 노드의 변경: %s."
+"The API itself was back at %s.": "API 자체는 %s에 복구되었습니다."
 "The last related change before the failure: %s.": "장애 직전의 관련 변경: %s."
 "A bundle was taken during a failure, but it is cut off and does not show what failed.": "장애 중에 번들이 수집되었지만, 잘려 있어 무엇이 실패했는지 알 수 없습니다."
 "The last change before the failure: %s.": "장애 직전의 변경: %s."
