@@ -40,7 +40,8 @@ func (d *Diagnosis) advise() {
 		caution.WithoutCause(r)
 	}
 	if root := r.HeadlineFinding(); root != nil {
-		if r.Verdict.Claim == report.ClaimNotFound {
+		unexplained := r.Verdict.Claim == "" && root.Reason == reason.RepeatedErrors && root.EndedAt == nil
+		if r.Verdict.Claim == report.ClaimNotFound || unexplained {
 			root.Fix = d.nextChecks(root)
 		}
 		if r.Verdict.Control == report.PlaneDown && apiServersDown(r) {

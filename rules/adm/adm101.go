@@ -30,7 +30,8 @@ var _ = Rules.Add(&analyze.Rule{
 		Why: "With failurePolicy: Fail, the API server rejects every request that the webhook matches while its backend is down. If the webhook matches pods, the " +
 			"backend's own pods are rejected too, so it cannot recover by itself. If it matches leases or nodes, controllers lose their leader leases and node " +
 			"heartbeats fail.",
-		Fix: "Save the webhook configuration, then set failurePolicy: Ignore or delete it. Webhooks cannot block that change. When the backend is ready, restore " +
+		Fix: "Check the pods and endpoints of the webhook's Service, and repair them if you can. Otherwise save the webhook configuration, then set failurePolicy: Ignore or delete it. " +
+			"Requests then pass without that webhook's checks. Webhooks cannot block that change. When the backend is ready, restore " +
 			"the configuration with a namespaceSelector that excludes kube-system and the backend's namespace.",
 		Links: []string{
 			"https://kubernetes.io/docs/concepts/cluster-administration/admission-webhooks-good-practices/",

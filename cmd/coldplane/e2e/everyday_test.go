@@ -63,6 +63,8 @@ func TestAdviceForOnePastedError(t *testing.T) {
 		{"$ crictl logs 77aa\nError: unknown flag: --web-port\n", "", "sudo coldplane analyze /", "sed"},
 		{`error retrieving resource lock kube-system/plndr-cp-lock: leases.coordination.k8s.io "plndr-cp-lock" is forbidden` + "\n", "", "super-admin.conf", "kubeadm reset"},
 		{"$ journalctl -u etcd\nJan 02 10:00:00 cp1 etcd[7]: open /var/lib/etcd/.touch: no space left on device\n", "", "df -h", "defrag"},
+		{"Error from server: etcdserver: request timed out\n", "", "endpoint health", "SystemdCgroup"},
+		{`E0102 09:20:01.412301 1873 kubelet.go:2902] "Container runtime network not ready" networkReady="reason:NetworkPluginNotReady"` + "\n", "", "/etc/cni/net.d", "kubeadm reset"},
 		{cannotListen, "move-address", "ip address add 10.0.0.5/", "/var/lib/etcd"},
 		{"$ journalctl -u k3s\n" + cannotListen, "", "old address", "kubeadm init"},
 		{"$ kubeadm certs check-expiration\napiserver <invalid>\n$ kubeadm certs renew apiserver\n$ kubectl get nodes\n" + expired + "after 2027-01-01T10:00:00Z\n", "renew-certificates", "Restart", "kubeadm reset"},

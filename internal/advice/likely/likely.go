@@ -48,6 +48,8 @@ var (
 	kubelet    = Cause{look.Status("If the kubelet is inactive, run systemctl enable --now kubelet.", component.Kubelet), unit("kubelet")}
 	disk       = Cause{look.Host("If a disk is nearly full, free space on it.", "df -h / /var/lib"), has[hostfacts.Mount]}
 	memory     = Cause{Step: look.Host("If almost no memory is available, stop other workloads or give the node more.", "free -m"), Shown: has[observation.Memory]}
+	quorum     = Cause{Step: look.Etcdctl("If half of the members or more are unhealthy, etcd has no quorum. If all are healthy but slow, check their disks.", "endpoint health --cluster")}
+	network    = Cause{Step: look.Host("If this lists no file, no network plugin has started on the node. Install one, or read the log of its pod. The control plane runs without it.", "ls /etc/cni/net.d")}
 	balancer   = Cause{look.Host("If the address is that of a load balancer or virtual IP, check it on its machines, and start what is inactive.", "systemctl status haproxy keepalived --no-pager"), unit("haproxy", "keepalived")}
 )
 
@@ -60,6 +62,12 @@ func For(f *report.Finding) []Cause {
 		return []Cause{cgroups, kubeletLog}
 	case f.Reason == reason.KubeletDown:
 		return []Cause{everything, kubeletLog, swap, runtime, expiry}
+	case strings.Contains(f.Evidence[0].Excerpt, "NetworkPluginNotReady"):
+		return []Cause{network, everything}
+	case strings.Contains(f.Evidence[0].Excerpt, "etcdserver: request timed out"):
+		return []Cause{everything, quorum, etcdLog, disk, expiry}
+	case strings.Contains(f.Evidence[0].Excerpt, "restarting failed container") && slices.Contains(component.StaticPods, f.Component):
+		return []Cause{{Step: look.Logs("Read the log of the last run that exited. Its last error names the cause.", f.Component)}, everything}
 	case f.Component == component.APIServer && reason.ClassOf(f.Reason) == reason.Unavailable:
 		return []Cause{everything, etcdLog, expiry, address, cgroups}
 	case ofClient && (failure.Step == syserr.Listen || strings.Contains(f.Evidence[0].Excerpt, " was refused ")):

@@ -78,7 +78,7 @@ func (s *script) verify(actions []action) {
 	if calm.Check.Command != "" {
 		conditions, text = append(conditions, calm.Check.Command), msg.Sentences(text, calm.Text)
 	}
-	s.add(from, text, holds(conditions, works).Until(kubeletWait, "the control plane").SeenBy(plain),
+	s.add(from, text, holds(conditions, works).Until(kubeletWait, "the API and the controllers behind it").SeenBy(plain),
 		append(calm.Commands, `api() { `+s.at(from).Kubectl()+` --request-timeout=15s "$@"; }`)...)
 	s.as(role)
 }

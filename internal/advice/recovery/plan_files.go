@@ -141,7 +141,7 @@ func (a editFile) lost() (text msg.Text) {
 		case c.Op == report.RemoveFlag:
 			text = msg.Sentences(text, msg.Sprintf("What --%s was meant to set is lost.", c.Flag))
 		case len(dropped) > 0:
-			text = msg.Sentences(text, msg.Sprintf("--%s loses %s.", c.Flag, msg.List(dropped, 3)))
+			text = msg.Sentences(text, msg.Sprintf("That removes %s from --%s.", msg.List(dropped, 3), c.Flag))
 		}
 	}
 	return text

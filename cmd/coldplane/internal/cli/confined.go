@@ -12,6 +12,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/bundle/mountinfo"
 	"coldplane/cmd/coldplane/confine"
+	"coldplane/cmd/coldplane/internal/recorder"
 	"coldplane/internal/text/msg"
 	"coldplane/report/words"
 )
@@ -135,7 +136,8 @@ func (e *env) enter(g *globals, inputs []string, outs ...*target) {
 	mountinfo.KeepOpen()
 	level := confine.Enter(p)
 	g.logger(e).Info("confined", "level", level.String(), "memory", size.format(g.limits.of("memory")), "cpu", duration.format(g.limits.of("cpu")))
-	if e.root && !g.quiet && !slices.ContainsFunc(inputs, isRoot) {
+	ownFiles := slices.ContainsFunc(inputs, isRoot) || len(inputs) == 1 && filepath.Clean(inputs[0]) == recorder.DefaultDir
+	if e.root && !g.quiet && !ownFiles {
 		e.warn(words.For(g.lang.code).Text(msg.Text("running as root. Use an unprivileged user to read files from others")))
 	}
 }

@@ -14,7 +14,7 @@ func mentionRecorded(e *env, g *globals) {
 		return
 	}
 	if kept := folder.Kept(); len(kept) > 0 {
-		fmt.Fprintf(e.err, "coldplane: bundles were kept during failures, the last at %s. To read them: sudo coldplane analyze %s\n",
+		fmt.Fprintf(e.err, "coldplane: bundles were kept during failures, of which the last was noticed at %s. To read them: sudo coldplane analyze %s\n",
 			bundle.FormatTime(kept[len(kept)-1].Began), recorder.DefaultDir)
 	}
 }

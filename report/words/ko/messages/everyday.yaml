@@ -116,3 +116,7 @@
 "kube-vip is not allowed to read its lease, so the VIP is not announced.": "kube-vip에 리스를 읽을 권한이 없어 VIP가 광고되지 않습니다."
 "Until kubeadm init has finished, set the hostPath in kube-vip's manifest to /etc/kubernetes/super-admin.conf. Since Kubernetes 1.29, admin.conf has no rights before that. Change it back afterwards.": "kubeadm init이 끝날 때까지 kube-vip 매니페스트의 hostPath를 /etc/kubernetes/super-admin.conf로 설정하십시오. Kubernetes 1.29부터는 그 전에 admin.conf에 권한이 없습니다. 끝난 뒤에는 되돌리십시오."
 "If the error names a service account, apply kube-vip's RBAC manifest.": "오류에 서비스 어카운트가 나오면 kube-vip의 RBAC 매니페스트를 적용하십시오."
+"If half of the members or more are unhealthy, etcd has no quorum. If all are healthy but slow, check their disks.": "멤버의 절반 이상이 비정상이면 etcd에 쿼럼이 없습니다. 모두 정상인데 느리다면 디스크를 확인하십시오."
+"If this lists no file, no network plugin has started on the node. Install one, or read the log of its pod. The control plane runs without it.": "파일이 하나도 없다면 이 노드에서 네트워크 플러그인이 시작되지 않은 것입니다. 플러그인을 설치하거나 그 파드의 로그를 읽으십시오. 컨트롤 플레인은 플러그인 없이도 실행됩니다."
+"Read the log of the last run that exited. Its last error names the cause.": "마지막으로 종료된 실행의 로그를 읽으십시오. 마지막 오류에 원인이 나옵니다."
+"The API worked again.": "API가 다시 동작했습니다."

@@ -42,7 +42,7 @@
 "Rewrite the objects afterwards, so that they are encrypted.": "그 뒤에 오브젝트를 다시 써서 암호화되게 하십시오."
 "What --%s was meant to set is lost, and its default %s applies.": "--%s(으)로 지정하려던 설정은 사라지고 기본값 %s이(가) 적용됩니다."
 "What --%s was meant to set is lost.": "--%s(으)로 지정하려던 설정은 사라집니다."
-"--%s loses %s.": "--%s에서 %s이(가) 빠집니다."
+"That removes %s from --%s.": "--%[2]s에서 %[1]s이(가) 빠집니다."
 "Its etcd flags and log show whether the member can be corrected or must be removed.": "그 노드의 etcd 플래그와 로그를 보면 멤버를 고칠 수 있는지, 제거해야 하는지 알 수 있습니다."
 "Correct --%s on %s, so that its etcd member can join": "etcd 멤버가 조인할 수 있도록 %[2]s의 --%[1]s을(를) 고치십시오"
 "Only a comparison with the majority shows which member has the wrong data.": "어느 멤버의 데이터가 잘못되었는지는 과반수와 비교해야만 알 수 있습니다."

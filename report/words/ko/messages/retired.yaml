@@ -216,3 +216,4 @@
 "Stop etcd there and archive its data directory.": "그 머신에서 etcd를 중지하고 데이터 디렉터리를 보관하십시오."
 "If it should be a member, join it again with an empty data directory.": "멤버여야 한다면 빈 데이터 디렉터리로 다시 합류시키십시오."
 "Find out why %s is not mounted. Mount it while etcd is stopped, and check that it has member/snap/db before you start etcd.": "%s이(가) 마운트되지 않은 이유를 찾으십시오. etcd를 중지한 상태에서 마운트하고, member/snap/db가 있는지 확인한 뒤 etcd를 시작하십시오."
+"--%s loses %s.": "--%s에서 %s이(가) 빠집니다."

@@ -1,7 +1,7 @@
 ADM101:
   title: {of: "bd893e33", text: "응답할 백엔드가 없는데 실패 시 거부하도록 설정된 웹훅"}
   why: {of: "1295d2a9", text: "failurePolicy가 Fail이면 백엔드가 응답하지 않는 동안 그 웹훅에 걸리는 모든 요청이 거부됩니다. pod에 걸리면 백엔드 자신의 pod도 거부되어 저절로 돌아오지 못하고, 리스나 노드에 걸리면 컨트롤러가 리더 자리를, 노드가 heartbeat를 잃습니다."}
-  fix: {of: "225b49ef", text: "웹훅 설정을 저장한 다음 failurePolicy: Ignore로 바꾸거나 삭제하십시오. 웹훅은 이 변경을 막을 수 없습니다. 백엔드가 준비되면 kube-system과 백엔드의 네임스페이스를 제외하는 namespaceSelector를 넣어 설정을 복원하십시오."}
+  fix: {of: "268d7294", text: "웹훅 Service의 파드와 엔드포인트를 확인하고 가능하면 복구하십시오. 그럴 수 없으면 웹훅 설정을 저장한 다음 failurePolicy: Ignore로 바꾸거나 삭제하십시오. 그러면 요청이 그 웹훅의 검사 없이 통과합니다. 웹훅은 이 변경을 막을 수 없습니다. 백엔드가 준비되면 kube-system과 백엔드의 네임스페이스를 제외하는 namespaceSelector를 넣어 설정을 복원하십시오."}
 ADM102:
   title: {of: "76409f20", text: "지금은 응답하지만 클러스터를 잠글 수 있는 웹훅"}
   why: {of: "e9596a51", text: "업그레이드는 노드를 drain하고 모든 것을 한 번씩 재시작합니다. 실패하면 거부하는 웹훅이 kube-system의 pod나 자기 자신의 pod에 걸리면, 웹훅과 클러스터를 되살릴 바로 그 요청을 거부합니다. 백엔드의 레이블에 대한 objectSelector로는 부족합니다. pod를 노드에 묶는 binding에는 pod의 레이블이 없습니다."}
