@@ -14,7 +14,7 @@ import (
 	"coldplane/bundle/bundletest"
 )
 
-var digestMiB = flag.Int("digest-mib", 96, "size of each log of BenchmarkDigest")
+var digestMiB = flag.Int("digest-mib", 48, "size of each log of BenchmarkDigest")
 
 // messages are formats for three random words. All but the first make redaction look closely at each line.
 var messages = map[string]string{
