@@ -215,7 +215,7 @@ func TestStructureSaysLess(t *testing.T) {
 func TestSlowStructureSaysLess(t *testing.T) {
 	forSharedClusters(t, []string{"certs-expired-live"}, func(t *testing.T, dir, now string) {
 		if code, _, _ := coldplane(t, "scrub", "-q", filepath.Join(dir, "var/lib/etcd/member/snap/db"), "-"); code != exitOK {
-			t.Skip("the case has no database that can be scrubbed")
+			t.Fatal("the case's database cannot be scrubbed")
 		}
 		structureSaysLess(t, dir, now)
 	})
