@@ -36,6 +36,8 @@ func TestLoose(t *testing.T) {
 		{"dead.txt", `E0102 03:04:05.678901       1 run.go:72] "command failed" err="open /etc/kubernetes/pki/apiserver-etcd-client.crt: no such file or directory"` + "\n", signature.APIServer, true},
 		{"store.txt", "I0102 03:04:04.678901       1 a.go:1] x\nF0102 03:04:05.678901       1 instance.go:226] Error creating leases: x\n", signature.APIServer, true},
 		{"anyone.txt", `E0102 03:04:05.678901       1 run.go:72] "command failed" err="open /etc/kubernetes/pki/ca.crt: no such file or directory"` + "\n", 0, true},
+		{"picked.txt", `E0102 03:04:05.678901    1873 kubelet.go:1] "Something new" err="x"` + "\n", signature.Kubelet, true},
+		{"mixed.txt", "E0102 03:04:05.678901    1873 kubelet.go:1] x\nE0102 03:04:06.678901    1873 status.go:71] x\n", 0, true},
 		{"head-cut.txt", `run.go:72] "command failed" err="unrecognized feature gate: X"` + "\n", 0, true},
 		{"ansible.txt", `fatal: [cp1]: FAILED! => {"stderr": "[preflight] Some fatal errors occurred:\n\t[ERROR Port-2379]: Port 2379 is in use"}` + "\n", signature.Kubeadm, true},
 		{"notes.txt", "We restarted etcd after lunch.\n", 0, false},

@@ -148,6 +148,7 @@ func tell(f *bundle.File) (s Stream, ok bool) {
 func (s *Stream) vote(lines [][]byte, others, asked bool) bool {
 	var shown signature.Emitter  // whose log a command without a prompt, or in a very large file, asks for
 	var signed signature.Emitter // who signs the lines of a journal
+	var source signature.Emitter // who is made of the files that the lines name
 	journal, tool, timed, bare := 0, 0, 0, 0
 	votes := map[signature.Emitter]int{}
 	for _, b := range lines {
@@ -156,6 +157,9 @@ func (s *Stream) vote(lines [][]byte, others, asked bool) bool {
 			asked = true
 		}
 		l := logline.Parse(b)
+		if l.Format != logline.Plain {
+			source |= signature.Any.Source(l.Caller)
+		}
 		switch {
 		case len(l.Ident) > 0:
 			journal++
@@ -212,6 +216,8 @@ func (s *Stream) vote(lines [][]byte, others, asked bool) bool {
 		s.Program, s.several = 0, true
 	case most > 0 && (most >= timed || s.Program == 0 && best != signature.Kubeadm):
 		s.Program = best
+	case s.Program == 0 && source.Known() && !others && len(votes) == 0: // a few lines, which all are one program's
+		s.Program = source
 	case timed+bare > 0 || asked:
 	default:
 		return false

@@ -64,13 +64,27 @@ func TestAdviceForOnePastedError(t *testing.T) {
 		{`error retrieving resource lock kube-system/plndr-cp-lock: leases.coordination.k8s.io "plndr-cp-lock" is forbidden` + "\n", "", "super-admin.conf", "kubeadm reset"},
 		{"$ journalctl -u etcd\nJan 02 10:00:00 cp1 etcd[7]: open /var/lib/etcd/.touch: no space left on device\n", "", "df -h", "defrag"},
 		{"Error from server: etcdserver: request timed out\n", "", "endpoint health", "SystemdCgroup"},
-		{`E0102 09:20:01.412301 1873 kubelet.go:2902] "Container runtime network not ready" networkReady="reason:NetworkPluginNotReady"` + "\n", "", "/etc/cni/net.d", "kubeadm reset"},
+		{"Error from server: etcdserver: leader changed\n", "", "endpoint health", "SystemdCgroup"},
+		{"Error from server: etcdserver: mvcc: database space exceeded\n", "collect", "etcdctl defrag", "kubeadm reset"},
+		{"E0102 09:20:01.412301 1 run.go:74] \"command failed\" err=\"enable-admission-plugins plugin \\\"PodSecurityPolicy\\\" is unknown\"\n", "fix-flag", "kube-apiserver.yaml", "kube-scheduler"},
+		{`E0102 09:20:01.412301 1873 kubelet.go:2902] "Container runtime network not ready" networkReady="reason:NetworkPluginNotReady"` + "\n", "", "/etc/cni/net.d", "commands below"},
 		{cannotListen, "move-address", "ip address add 10.0.0.5/", "/var/lib/etcd"},
 		{"$ journalctl -u k3s\n" + cannotListen, "", "old address", "kubeadm init"},
 		{"$ kubeadm certs check-expiration\napiserver <invalid>\n$ kubeadm certs renew apiserver\n$ kubectl get nodes\n" + expired + "after 2027-01-01T10:00:00Z\n", "renew-certificates", "Restart", "kubeadm reset"},
 	} {
 		r := c.analyze(x.text)
 		c.holds(fmt.Sprintf("want %+v, got plan %q and\n%s", x, r.plan(), r.advice()), r.plan() == x.plan && strings.Contains(r.advice(), x.has) && !strings.Contains(r.advice(), x.lacks), r)
+	}
+}
+
+func TestOnePastedKlogErrorHeadsTheReport(t *testing.T) {
+	c := pasteCheck{t, afterRecording}
+	for line, want := range map[string]string{
+		`kubelet.go:1] "The widget broke" err="it is bent"`: `kubelet logged "The widget broke: it is bent"`,
+		`widget.go:1] "The widget broke" err="it is bent"`:  "it is bent",
+	} {
+		r := c.analyze("E0102 09:20:01.412301    1873 " + line + "\n")
+		c.holds("want a headline with "+want, r.HeadlineFinding() != nil && strings.Contains(r.HeadlineFinding().Message, want), r)
 	}
 }
 

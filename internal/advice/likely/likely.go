@@ -13,6 +13,7 @@ import (
 	"coldplane/internal/model/defect"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/model/syserr"
+	"coldplane/internal/text/lazyregexp"
 	"coldplane/report"
 )
 
@@ -36,10 +37,11 @@ func unit(names ...string) func(*observation.Observation) bool {
 
 var (
 	everything = Cause{Step: look.Host("Run sudo coldplane analyze / on the node, which checks all usual causes. Or run the commands below, and add their output to this input.", "sudo coldplane analyze /")}
+	theRest    = Cause{Step: look.Host("If that shows no cause, run this on the node. It checks all usual causes.", "sudo coldplane analyze /")}
 	swap       = Cause{look.Host("If this lists swap, the kubelet does not start. Run swapoff -a, and take swap out of /etc/fstab.", "swapon --show"), has[*observation.Rows[hostfacts.Swap]]}
 	address    = Cause{Step: look.Host("If the node lacks the advertised address, give it that address again.", "ip -brief address; sudo grep -H advertise-address= /etc/kubernetes/manifests/kube-apiserver.yaml")}
 	expiry     = Cause{look.Host("If this shows <invalid>, renew the certificates and restart the control plane.", "sudo kubeadm certs check-expiration"), has[observation.Expiry]}
-	cgroups    = Cause{look.Host("If this shows false, containerd has another cgroup driver than the kubelet. Set SystemdCgroup = true in /etc/containerd/config.toml, and restart containerd and the kubelet.",
+	cgroups    = Cause{look.Host("Check that containerd has the kubelet's cgroup driver. If this shows false, set SystemdCgroup = true in /etc/containerd/config.toml, and restart containerd and the kubelet.",
 		"sudo containerd config dump | grep SystemdCgroup"), has[observation.CgroupDriver]}
 	kubeletLog = Cause{Step: look.Logs("If the kubelet exits, its last error names the cause.", component.Kubelet)}
 	etcdLog    = Cause{Step: look.Logs("If etcd exits, its last error names the cause, such as damage after a power cut.", component.Etcd)}
@@ -49,9 +51,12 @@ var (
 	disk       = Cause{look.Host("If a disk is nearly full, free space on it.", "df -h / /var/lib"), has[hostfacts.Mount]}
 	memory     = Cause{Step: look.Host("If almost no memory is available, stop other workloads or give the node more.", "free -m"), Shown: has[observation.Memory]}
 	quorum     = Cause{Step: look.Etcdctl("If half of the members or more are unhealthy, etcd has no quorum. If all are healthy but slow, check their disks.", "endpoint health --cluster")}
-	network    = Cause{Step: look.Host("If this lists no file, no network plugin has started on the node. Install one, or read the log of its pod. The control plane runs without it.", "ls /etc/cni/net.d")}
+	network    = Cause{Step: look.Host("Check that a network plugin has written its configuration on the node. If this lists no file, install a plugin, or read the log of its pod. The control plane runs without it.", "ls /etc/cni/net.d")}
 	balancer   = Cause{look.Host("If the address is that of a load balancer or virtual IP, check it on its machines, and start what is inactive.", "systemctl status haproxy keepalived --no-pager"), unit("haproxy", "keepalived")}
 )
+
+// etcdUnavailable matches etcd's answers when it has no stable leader, or cannot keep up.
+var etcdUnavailable = lazyregexp.New(`etcdserver: (?:request timed out|leader changed|no leader|too many requests)`)
 
 // For returns the causes of a symptom on a node of kubeadm, or nil if it has no usual ones.
 func For(f *report.Finding) []Cause {
@@ -63,11 +68,11 @@ func For(f *report.Finding) []Cause {
 	case f.Reason == reason.KubeletDown:
 		return []Cause{everything, kubeletLog, swap, runtime, expiry}
 	case strings.Contains(f.Evidence[0].Excerpt, "NetworkPluginNotReady"):
-		return []Cause{network, everything}
-	case strings.Contains(f.Evidence[0].Excerpt, "etcdserver: request timed out"):
+		return []Cause{network, theRest}
+	case etcdUnavailable.MatchString(f.Evidence[0].Excerpt):
 		return []Cause{everything, quorum, etcdLog, disk, expiry}
 	case strings.Contains(f.Evidence[0].Excerpt, "restarting failed container") && slices.Contains(component.StaticPods, f.Component):
-		return []Cause{{Step: look.Logs("Read the log of the last run that exited. Its last error names the cause.", f.Component)}, everything}
+		return []Cause{{Step: look.Logs("Read the log of the last run that exited. Its last error names the cause.", f.Component)}, theRest}
 	case f.Component == component.APIServer && reason.ClassOf(f.Reason) == reason.Unavailable:
 		return []Cause{everything, etcdLog, expiry, address, cgroups}
 	case ofClient && (failure.Step == syserr.Listen || strings.Contains(f.Evidence[0].Excerpt, " was refused ")):

@@ -22,7 +22,8 @@ import (
 // ofNoSpace has the one order that works and keeps the alarm's protection. The source comes as
 // early as it can: stopping a client takes a write.
 func ofNoSpace(p shell.Platform, d defect.NoSpace) steps {
-	defragment := msg.Text("Compact etcd to the current revision. Then defragment one member at a time, the leader last.")
+	defragment := msg.Sentences(msg.Text("Compact etcd to the current revision. Then defragment one member at a time, the leader last."),
+		msg.Text("Use etcdctl compact with the revision from etcdctl endpoint status -w json, and then etcdctl defrag."))
 	// Disarming clears a CORRUPT alarm too, and with it the only sign that members differ.
 	disarm := look.Etcdctl("List the alarms. If one is CORRUPT, stop here and rebuild that member. Otherwise disarm them (etcdctl alarm disarm).", look.Alarms)
 	switch {

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"coldplane/analyze"
+	"coldplane/analyze/logs/logline"
 	"coldplane/analyze/logs/scan"
 	"coldplane/bundle"
 	"coldplane/internal/diagnosis/observe/streak"
@@ -25,7 +26,8 @@ func excerptErrors(n *bundle.Node, seen *observed.Node, known []Group) (out []Gr
 		if slices.ContainsFunc(known, func(g Group) bool { return slices.ContainsFunc(g.Members(), inFile) }) {
 			continue
 		}
-		if text := scan.Redact(o.Text); statesFailure(text) && Harmless(text) == "" && !isLogged(n, text, known) {
+		level := logline.Parse([]byte(o.Text)).Level
+		if text := scan.Redact(o.Text); (level == 'E' || statesFailure(text)) && Harmless(text) == "" && !isLogged(n, text, known) {
 			out = append(out, Group{Nodes: []string{n.Name}, Current: true,
 				Failure: Failure{Node: n.Name, Source: FromText, Error: syserr.Parse(text), Streak: streak.Streak{Count: 1}, Text: text, Evidence: analyze.See(o.Ref, text)}})
 		}

@@ -39,6 +39,7 @@ var (
 	notStarted     = lazyregexp.New(`(?:systemd|\([\w-]+\))\[\d+\]: (` + ourUnits + `\.service: Failed (?:at step|to (?:locate|execute|load|run|spawn)) .+)`)
 	started        = lazyregexp.New(`systemd\[1\]: Started (?:` + ourUnits + `|Lightweight|Rancher)| ` + ourUnits + `\[\d+\]: `)
 	ofControlPlane = lazyregexp.New(`\b` + ourUnits + `(?:\[\d+\])?: |\| (?:etcdmain|etcdserver|rafthttp|embed): |:(?:6443|2379|2380|10250|9345)\b`)
+	klogError      = lazyregexp.New(`^E\d{4} \d\d:\d\d:\d\d`)
 	// logLine matches the lines of a log that transcript.Logged does not: other headers, and Go's stack traces.
 	logLine = lazyregexp.New(`^.{0,80}\d\d:\d\d:\d\d\S* +\S+ +\S|^\s*(?:\[ *\+?\d+\.\d{6}\] |[A-Z]{4}\[\d{4}\] |level=\w+ |\w+\.go:\d+\] |panic: |fatal error: |goroutine \d+ \[|created by |\[signal |\S+\.(?:go|s):\d+|[\w./-]+\.\S+\((?:[{0.].*)?\)$)`)
 )
@@ -81,9 +82,12 @@ func readLog(r *reader) {
 	}
 	readFailedStart(r)
 	for _, l := range r.Lines {
+		ours := func() bool { // a command would show whose log it is
+			return ofControlPlane.MatchString(l.Text) || r.Block.Text.Bare && klogError.MatchString(l.Text)
+		}
 		if n := r.Block.Text.Length(); n >= LongestExcerpt {
 			break
-		} else if l.Number > n+1-lastLines && !strings.HasPrefix(l.Text, "#") && ofControlPlane.MatchString(l.Text) {
+		} else if l.Number > n+1-lastLines && !strings.HasPrefix(l.Text, "#") && ours() {
 			taken := r.taken[l]
 			r.see(l, r.own(Detail, r.File.Path), Unknown, Excerpt{})
 			r.taken[l] = taken || r.Typed+r.Tool == ""

@@ -303,7 +303,7 @@
     - unknown admission plugin
     - 'admission-plugins plugin … is unknown'
     - 'admission-control plugin … is unknown'
-  by: [kube-apiserver, kube-controller-manager, kube-scheduler, kubelet]
+  by: [kube-apiserver]
   in: text
   means: Admission plugin is unknown
   event: OptionRejected

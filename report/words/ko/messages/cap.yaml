@@ -337,3 +337,4 @@
 "etcd started a new, empty cluster, because %s is not mounted at %s.": "%s이(가) %s에 마운트되지 않아 etcd가 비어 있는 새 클러스터를 시작했습니다."
 "%s has that mount, so the data is probably still there.": "%s에 그 마운트가 있으므로 데이터는 아직 남아 있을 가능성이 높습니다."
 "A restore with --cluster-reset opens the old data first, so it fails too until the directory is moved aside.": "--cluster-reset 복원은 이전 데이터를 먼저 열기 때문에, 디렉터리를 다른 곳으로 옮기기 전에는 복원도 실패합니다."
+"Use etcdctl compact with the revision from etcdctl endpoint status -w json, and then etcdctl defrag.": "etcdctl endpoint status -w json에 나오는 리비전으로 etcdctl compact를 실행한 다음 etcdctl defrag를 실행하십시오."
