@@ -19,12 +19,13 @@ func sumsOf(ctx context.Context, open func() (Content, error)) (s sums) {
 		return sums{}
 	}
 	defer f.Close()
-	h, buf := sha256.New(), make([]byte, 256<<10)
+	h, ahead := sha256.New(), newReadAhead(io.NewSectionReader(f, 0, f.Size()))
+	defer ahead.stop()
 	var off int64
 	upTo := func(end int64) []byte {
 		for off < end {
-			part := buf[:min(int64(len(buf)), end-off)]
-			if _, err := io.ReadFull(io.NewSectionReader(f, off, end-off), part); err != nil || ctx.Err() != nil {
+			part, err := ahead.next(int(min(aheadBytes, end-off)))
+			if err != nil || ctx.Err() != nil {
 				return nil
 			}
 			h.Write(part)

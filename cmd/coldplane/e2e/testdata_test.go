@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"coldplane/bundle/archive"
+	"coldplane/bundle/bundletest"
 )
 
 // A bind mount lists the path of its source, which for a node of the lab is on the host.
@@ -23,7 +24,8 @@ func TestBundlesHaveNoPathOfTheirHost(t *testing.T) {
 		if err != nil || !strings.HasSuffix(path, ".tar.zst") {
 			return err
 		}
-		for _, m := range root.FindAllSubmatch(storedFiles(t, path)["host/mounts.json"], -1) {
+		const mounts = "host/mounts.json"
+		for _, m := range root.FindAllSubmatch(bundletest.Members(t, path, func(name string) bool { return name == mounts })[mounts], -1) {
 			if checked++; !neutral.Match(m[1]) {
 				t.Errorf("%s has a mount of %s", path, m[1])
 			}

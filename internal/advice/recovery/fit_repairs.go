@@ -6,6 +6,7 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+	"sync"
 
 	"coldplane/analyze/staticpod"
 	"coldplane/internal/model/component"
@@ -87,7 +88,9 @@ func (c *cluster) unblock(p *plan) *report.Finding {
 	for _, stopped := range ofType[stop](p.actions) {
 		c.withParked(stopped.node)
 	}
-	draft := c.draft(p)
+	given := *p // the loop adapts p
+	given.actions, given.etcdFlags = slices.Clone(p.actions), maps.Clone(p.etcdFlags)
+	draft := sync.OnceValue(func() []report.Step { return c.draft(&given) })
 	for _, f := range c.findings() {
 		n, r := c.where(f), c.repairOf(f)
 		if n == nil || !f.Severity.AtLeast(report.High) || f.Kind == report.Symptom || strings.HasPrefix(f.Rule, "UPG") || c.covers(p, f) && !isParked(f) {
@@ -95,9 +98,9 @@ func (c *cluster) unblock(p *plan) *report.Finding {
 		}
 		restarted := func(name report.ComponentName) bool {
 			if !c.Kubeadm {
-				return startsUnit(draft, n, c.at(n).Unit(component.Server))
+				return startsUnit(draft(), n, c.at(n).Unit(component.Server))
 			}
-			return p.restarts(n, name) || name == component.Kubelet && startsUnit(draft, n, "kubelet")
+			return p.restarts(n, name) || name == component.Kubelet && startsUnit(draft(), n, "kubelet")
 		}
 		switch {
 		case r == nil:

@@ -129,6 +129,7 @@ func runAnalyze(ctx context.Context, e *env, g *globals, f *analyzeFlags, inputs
 		return err
 	}
 	e.paceGC()
+	preloadSignatures(inputs)
 	from := f.source.options(e, g)
 	f.noDigest = f.noDigest || f.noChecksum
 	from.Digest, from.Progress = !f.noDigest, show.input
