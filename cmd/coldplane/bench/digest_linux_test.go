@@ -7,6 +7,7 @@ import (
 	"maps"
 	"math/rand/v2"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"testing"
 	"time"
@@ -31,13 +32,17 @@ func BenchmarkDigest(t *testing.B) {
 		timeInTurn(t, name, []*peer{analyze(t, "", input), analyze(t, "-o digest", input, "-o", "digest")})
 	}
 	t.Run("demo", func(t *testing.B) { compare(t, "demo", demo) })
-	for _, name := range slices.Sorted(maps.Keys(messages)) {
-		t.Run(name, func(t *testing.B) {
-			dir := t.TempDir()
-			bundletest.Write(t, dir, map[string][]byte{"kubelet.log": distinctLines(messages[name], *digestMiB<<20)})
-			compare(t, fmt.Sprintf("log of %d MiB", *digestMiB), filepath.Join(dir, "kubelet.log"))
-		})
+	compareLog := func(t *testing.B, log []byte) {
+		dir := t.TempDir()
+		bundletest.Write(t, dir, map[string][]byte{"kubelet.log": log})
+		compare(t, fmt.Sprintf("log of %d MiB", len(log)>>20), filepath.Join(dir, "kubelet.log"))
 	}
+	for _, name := range slices.Sorted(maps.Keys(messages)) {
+		t.Run(name, func(t *testing.B) { compareLog(t, distinctLines(messages[name], *digestMiB<<20)) })
+	}
+	t.Run("unknown format", func(t *testing.B) {
+		compareLog(t, regexp.MustCompile(`(?m)^.*\.go:\d+\] `).ReplaceAll(distinctLines(messages["ordinary"], *digestMiB<<20), nil))
+	})
 }
 
 // distinctLines returns a kubelet's journal in which no line repeats, and one in 50 is an error.

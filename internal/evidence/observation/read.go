@@ -42,6 +42,15 @@ var readers = []func(*reader){
 	readOutcome,
 }
 
+// readers returns those that may know the block. A very long one without a command or a heading is a log or a page of metrics.
+func (r *reader) readers() []func(*reader) {
+	const longest = 50_000
+	if r.Typed == "" && r.Tool == "" && len(r.rows) > longest {
+		return []func(*reader){readMetrics, readOutcome}
+	}
+	return readers
+}
+
 // Read returns the blocks of a text with their observations.
 func Read(t *transcript.Transcript, from Source) (blocks []*Block) {
 	from.Answers = cmp.Or(from.Answers, new(0))
@@ -61,7 +70,7 @@ func Read(t *transcript.Transcript, from Source) (blocks []*Block) {
 				r.rows = append(r.rows, l)
 			}
 		}
-		for _, read := range readers {
+		for _, read := range r.readers() {
 			read(r)
 		}
 		r.Known = len(r.Observations) > 0 || slices.ContainsFunc(r.rows, func(l line) bool { return r.taken[l] })

@@ -48,7 +48,7 @@ var (
 
 // Visible returns a text without colors, links and other control sequences of a terminal.
 func Visible(text string) string {
-	if strings.Contains(text, "\x1b") || strings.Contains(text, "^[[") || strings.Contains(text, "␛") {
+	if hasEscapes(text) {
 		text = escapes.ReplaceAllString(text, "")
 	}
 	if !strings.Contains(text, "\b") {
@@ -65,15 +65,24 @@ func Visible(text string) string {
 	return string(shown)
 }
 
+func hasEscapes(text string) bool {
+	return strings.Contains(text, "\x1b") || strings.Contains(text, "^[[") || strings.Contains(text, "␛")
+}
+
 // unwrapLines splits a text, and reports whether it removed anything from the lines.
 func unwrapLines(text string) (lines []sourceLine, changed bool) {
 	number := 0
 	lines = make([]sourceLine, 0, strings.Count(text, "\n")+1)
+	clean := !hasEscapes(text) && !strings.Contains(text, "\b") && !strings.Contains(text, "\u00a0")
 	for raw := range strings.Lines(text) {
 		number++
-		line := Visible(raw)
-		changed = changed || len(line) < len(raw) && !Logged(raw)
-		lines = append(lines, sourceLine{Line: Line{number, strings.ReplaceAll(strings.Trim(line, "\r\n"), "\u00a0", " ")}})
+		line := raw
+		if !clean {
+			line = Visible(raw)
+			changed = changed || len(line) < len(raw) && !Logged(raw)
+			line = strings.ReplaceAll(line, "\u00a0", " ")
+		}
+		lines = append(lines, sourceLine{Line: Line{number, strings.Trim(line, "\r\n")}})
 	}
 	changed = unquote(lines) || changed
 	markExamples(lines)
@@ -85,7 +94,7 @@ func unwrapLines(text string) (lines []sourceLine, changed bool) {
 	changed = stripHosts(lines, strings.Contains(text, "pdsh ") || strings.Contains(text, "clush ")) || changed
 	lines, rejoined := rejoin(lines)
 	changed = changed || rejoined
-	if !slices.ContainsFunc(lines, func(l sourceLine) bool { return strings.Contains(l.Text, "\r") }) || strings.Count(text, "\r") > maxLines {
+	if n := strings.Count(text, "\r"); n == 0 || n > maxLines || !slices.ContainsFunc(lines, func(l sourceLine) bool { return strings.Contains(l.Text, "\r") }) {
 		return lines, changed
 	}
 	var all []sourceLine // with those that a progress bar or a pager wrote over

@@ -14,14 +14,19 @@ func rejoin(lines []sourceLine) (out []sourceLine, changed bool) {
 	const narrowest, widest = 60, 320
 	width := 0
 	for _, l := range lines {
+		if len(l.Text) <= width {
+			continue
+		}
 		if n := utf8.RuneCountInString(l.Text); n > width && !isPrompt(l.Text) {
 			if width = n; n > widest {
 				return lines, false
 			}
 		}
 	}
-	full := func(i int) bool { return utf8.RuneCountInString(lines[i].Text) == width }
-	broken := func(i int) bool { return i+1 < len(lines) && full(i) && goesOn(lines[i].Text, lines[i+1].Text) }
+	full := func(i int) bool { return len(lines[i].Text) >= width && utf8.RuneCountInString(lines[i].Text) == width }
+	broken := func(i int) bool {
+		return i+1 < len(lines) && !Logged(lines[i+1].Text) && full(i) && goesOn(lines[i].Text, lines[i+1].Text)
+	}
 	seen, enough := map[string]bool{}, 3
 	if slices.Contains([]int{80, 100, 120, 132}, width) {
 		enough = 1
@@ -64,7 +69,7 @@ func goesOn(line, next string) bool {
 	if len(next) > alike && strings.HasPrefix(line, next[:alike]) && strings.ContainsFunc(next[:alike], unicode.IsLetter) {
 		return false
 	}
-	if next == "" || Logged(next) || isPrompt(next) || toolOf(next) != "" || Client(next) != "" || beginsLine.MatchString(next) {
+	if next == "" || isPrompt(next) || toolOf(next) != "" || Client(next) != "" || beginsLine.MatchString(next) {
 		return false
 	}
 	if strings.IndexAny(next, "|│├└") == 0 && utf8.RuneCountInString(next) == utf8.RuneCountInString(line) {

@@ -50,7 +50,7 @@ func (v *View) copyLog(out io.Writer, f *bundle.File, c bundle.Content) error {
 		w, in = &allowlist.LineFilter{W: blanker, Keep: keep, Blank: true}, io.MultiReader(in, strings.NewReader("\n"))
 	}
 	if !strings.HasPrefix(f.Origin, "/var/") && !collected(f) {
-		return cmp.Or(v.nodes[f.Node.Name].copyTerminal(w, in, f.PeekRef()), blanker.Flush())
+		return cmp.Or(v.nodes[f.Node.Name].copyTerminal(w, in, c.Size(), f.PeekRef()), blanker.Flush())
 	}
 	_, err = io.Copy(w, in)
 	return cmp.Or(err, blanker.Flush())

@@ -2,7 +2,6 @@ package redacted
 
 import (
 	"bufio"
-	"bytes"
 	"io"
 	"path"
 	"slices"
@@ -20,11 +19,12 @@ import (
 	"coldplane/internal/text/transcript"
 )
 
-// copyTerminal redacts a saved text in parts that can be taken apart. Each part ends with a line.
-func (n *node) copyTerminal(w io.Writer, r io.Reader, file bundle.Ref) error {
+// copyTerminal redacts a saved text in parts that can be taken apart. Each part ends with a line. size is an estimate.
+func (n *node) copyTerminal(w io.Writer, r io.Reader, size int64, file bundle.Ref) error {
 	const mostLines = 400_000
-	var part bytes.Buffer
-	for in := bufio.NewReaderSize(r, 1<<20); ; part.Reset() {
+	for in := bufio.NewReaderSize(r, 1<<20); ; {
+		var part strings.Builder
+		part.Grow(int(min(size, transcript.MaxSize+int64(in.Size()))))
 		var err error
 		for lines := 0; (err == nil || err == bufio.ErrBufferFull) && lines < mostLines && part.Len() < transcript.MaxSize; lines++ {
 			var line []byte

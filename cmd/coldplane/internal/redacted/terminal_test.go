@@ -8,6 +8,14 @@ import (
 	"coldplane/internal/evidence/distro"
 )
 
+func TestMaskLongTextWithoutACommand(t *testing.T) {
+	const kept = "etcd_server_has_leader 0\nerror: it has expired\n"
+	got := (&node{layout: distro.Kubeadm.Default()}).maskTerminal(bundle.Ref{}, strings.Repeat("the pin is otter\n", 50_001)+kept)
+	if strings.Contains(got, "otter") || !strings.HasSuffix(got, kept) {
+		t.Errorf("the text ends with %q", got[len(got)-100:])
+	}
+}
+
 func TestMaskTerminal(t *testing.T) {
 	const prompt, logged = "ops@cp1:~$ ", "E0531 23:59:00.000000 1 run.go:1] command failed\n"
 	for _, c := range []struct{ typed, output, kept string }{
