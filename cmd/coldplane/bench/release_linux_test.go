@@ -54,8 +54,11 @@ func withRelease(t *testing.B, peers []*peer) (out []*peer) {
 	all := contenders(t)
 	for _, p := range peers {
 		out = append(out, p)
-		if i := slices.Index(p.args, clitest.Program(t)); i >= 0 && len(all) > 1 && strings.HasPrefix(p.name, all[0].name) {
-			p.args[i] = all[0].bin
+		i := slices.Index(p.args, clitest.Program(t))
+		if i < 0 {
+			continue
+		}
+		if p.args[i] = all[0].bin; len(all) > 1 && strings.HasPrefix(p.name, all[0].name) {
 			out = append(out, &peer{name: "the same with " + all[1].name, before: p.before, args: slices.Replace(slices.Clone(p.args), i, i+1, all[1].bin)})
 		}
 	}

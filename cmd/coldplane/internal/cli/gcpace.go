@@ -8,7 +8,7 @@ import (
 )
 
 const (
-	// minHeadroom is how much the heap may always grow between two collections.
+	// minHeadroom is how much a small heap may always grow between two collections.
 	minHeadroom = 16 << 20
 	// ampleHeadroom keeps the objects of a large cluster from taking twice their size.
 	ampleHeadroom = 48 << 20
@@ -19,7 +19,10 @@ const (
 // which has none. So the heap may grow by those bytes, not by a multiple of its size.
 // Beyond ampleHeadroom it grows by a third of them, so the total cost stays linear.
 func gcPercent(live, scannable uint64) int {
-	headroom := max(minHeadroom, min(scannable, ampleHeadroom), scannable/3)
+	headroom := max(min(scannable, ampleHeadroom), scannable/3)
+	if live < ampleHeadroom {
+		headroom = max(headroom, minHeadroom)
+	}
 	return int(min(max(100*headroom/max(live, 1), 10), 400))
 }
 
