@@ -2,6 +2,7 @@ package recovery_test
 
 import (
 	"errors"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -73,6 +74,27 @@ func TestUnknownIntentIsAChoice(t *testing.T) {
 	}
 	r.Recovery, r.Verdict.Do = &r.Choices[1], r.Choices[1].Steps
 	expectAdvice(t, r, "use-data-dir", `Confirm that.*Stop etcd.*Mount /data/etcd .*--etcd-data-dir /data/etcd`, "")
+}
+
+func TestTooManyOptionsAreNoPlan(t *testing.T) {
+	single, err := os.ReadFile(testdata + "incident/nodes/cp1/var/lib/etcd-restored/member/snap/db")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for nodes, options := range map[int]int{6: 6, 12: 0} {
+		dir := t.TempDir()
+		for i := range nodes {
+			if err := os.CopyFS(fmt.Sprintf("%s/nodes/cp%d", dir, i+1), os.DirFS(fmt.Sprintf("%sincident/nodes/cp%d", testdata, i%3+1))); err != nil {
+				t.Fatal(err)
+			}
+			if i%3 > 0 { // each is then a cluster of its own
+				writeIn(t, fmt.Sprintf("%s/nodes/cp%d", dir, i+1), "var/lib/etcd/member/snap/db", string(single))
+			}
+		}
+		if r := analyzed(t, time.Time{}, dir); r.Recovery != nil || len(r.Choices) != options || len(r.HeadlineFinding().Fix) == 0 {
+			t.Errorf("%d nodes have %d options, want %d and no other plan: %s", nodes, len(r.Choices), options, r.Verdict.Summary)
+		}
+	}
 }
 
 func TestSlowAbandonedMembersAreStoppedFirst(t *testing.T) {

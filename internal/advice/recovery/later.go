@@ -45,7 +45,7 @@ func (c *cluster) planOthers(first *plan, others []*report.Finding) {
 		}
 		c.cause = f
 		p := c.choose()
-		if p == nil || p.missing != nil || p.loses != "" || slices.ContainsFunc(p.actions, changesEtcd) ||
+		if p == nil || p.missing != nil || p.withheld || p.loses != "" || slices.ContainsFunc(p.actions, changesEtcd) ||
 			slices.ContainsFunc(p.files(), func(file string) bool { return slices.Contains(touched, file) }) {
 			unplanned = cmp.Or(unplanned, f)
 			continue

@@ -31,6 +31,10 @@ type dataset map[*node]*etcddata.Dir
 // misplaced are the reasons that say that etcd is not on the directory which it should be on.
 var misplaced = []report.Reason{reason.RestoreUnfinished, reason.DataDirEmpty, reason.DataOutsideHostPath, reason.SeveralDataDirs, reason.StaleCopy}
 
+// mostOptions bounds a choice, because each option is compared with all others and has steps for every node.
+// A larger one is left to the steps of the findings: a part of the options would read as advice.
+const mostOptions = 10
+
 // chooseData has a plan for each dataset with which the cluster might go on.
 func chooseData(c *cluster, root *report.Finding) *plan {
 	if root.Confidence == report.Possible || len(c.uncollected()) > 0 || !c.dataInQuestion(root) {
@@ -40,6 +44,9 @@ func chooseData(c *cluster, root *report.Finding) *plan {
 	intended := slices.IndexFunc(sets, c.isIntended)
 	if broken, _ := c.broken(); len(broken) > 0 && c.healthyMember(broken) != nil && (intended < 0 || len(sets[intended]) == 1) {
 		return nil // a majority works, from which the others are replaced
+	}
+	if len(sets) > mostOptions {
+		return &plan{withheld: true}
 	}
 	var options []*plan
 	for i, set := range sets {

@@ -44,7 +44,7 @@ type plan struct {
 	// These come from fitting it to the report.
 	etcdFlags map[*node][]report.Change // without which an etcd that it stops would not start again
 	stalledBy string                    // what keeps the API down after it
-	withheld  bool                      // another finding makes it unsafe
+	withheld  bool                      // another finding makes it unsafe, or it has too many alternatives
 }
 
 // A planner makes the plan of a name for a root cause, or returns nil.
@@ -185,7 +185,7 @@ func (c *cluster) advise(root *report.Finding) *plan {
 	case p.missing != nil:
 		c.askFor(p.missing, root)
 		return p
-	case r.Verdict.Claim == report.ClaimNotFound && slices.ContainsFunc(p.actions, changesEtcd):
+	case p.withheld, r.Verdict.Claim == report.ClaimNotFound && slices.ContainsFunc(p.actions, changesEtcd):
 		return p
 	}
 	var options []report.Recovery
