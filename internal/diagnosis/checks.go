@@ -49,7 +49,7 @@ func (d *Diagnosis) hasLog(f *report.Finding, s report.Step) bool {
 	return err == nil && program != 0 && slices.ContainsFunc(l.Runs(program), func(r *logs.Run) bool { return r.Words != nil || !r.Stream.Saved() || len(r.Tail()) > few })
 }
 
-var askOthers = report.Step{Text: "The input has the log, and no check explains it. Write the digest, which is redacted, and give it to a colleague or an assistant.", Command: "coldplane analyze INPUT -o digest"}
+var askOthers = report.Step{Text: "Write the digest, which is redacted, and give it to a colleague or an assistant. The input has the log, and no check explains it.", Command: "coldplane analyze INPUT -o digest"}
 
 // withoutKnownLogs takes out of a symptom's steps those that ask for a log which the input has.
 func (d *Diagnosis) withoutKnownLogs(f *report.Finding, steps []report.Step) []report.Step {

@@ -12,6 +12,7 @@ import (
 	"coldplane/analyze/logs/signature"
 	"coldplane/bundle"
 	"coldplane/internal/diagnosis/observe"
+	"coldplane/internal/evidence/observation"
 	"coldplane/internal/model/change"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/function"
@@ -89,7 +90,8 @@ func openFailures(p *analyze.Pass) error {
 func lastingSeverity(p *analyze.Pass, run *logs.Run, why report.Reason) report.Severity {
 	functions, _ := function.OfCluster.Try(p, nil) // always there
 	api := functions.Of(report.FunctionAPI)
-	contradicts := api.State == report.FunctionWorking && !api.Answered && run.Stream.Saved() && (why == reason.ConnectionRefused || why == reason.WrongEndpoint)
+	picked := run.Stream.Program == signature.APIServer && run.Stream.Result.Lines < observation.LongestExcerpt // a few of its lines do not show that all is well
+	contradicts := api.State == report.FunctionWorking && !api.Answered && run.Stream.Saved() && (picked || why == reason.ConnectionRefused || why == reason.WrongEndpoint)
 	control, _ := functions.ControlPlane()
 	server := health.Of(p, p.Node(), component.APIServer)
 	seenRunning := server.Observed() && server.Now().State == health.Up && !server.Restarting

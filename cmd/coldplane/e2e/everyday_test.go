@@ -88,6 +88,15 @@ func TestOnePastedKlogErrorHeadsTheReport(t *testing.T) {
 	}
 }
 
+func TestAnExcerptWithErrorsIsNotOK(t *testing.T) {
+	const serves = "I0102 09:20:00.000000       1 controller.go:615] quota admission added evaluator for: deployments.apps\n"
+	const fails = `E0102 09:20:05.000000       1 status.go:71] "Unhandled Error" err="every write is rejected by the widget"` + "\n"
+	_, out, _ := command(t, "analyze", pasteCheck{T: t}.folder(serves+fails))
+	if first, _, _ := strings.Cut(out, "Control plane:"); strings.HasPrefix(first, "OK") || !strings.Contains(first, "widget") {
+		t.Error(out)
+	}
+}
+
 func TestScriptWithABlankRefusesToStart(t *testing.T) {
 	_, script, _ := command(t, "analyze", pasteCheck{T: t}.folder(cannotListen), "-o", "script")
 	head, _, found := strings.Cut(script, "# --- The plan ---") // no step may run on this machine

@@ -392,7 +392,7 @@
       severity: critical
       says: A component exits at startup because a configuration file has an unsupported apiVersion.
       fix:
-        - text: In the file that the error names, change apiVersion to one that this release supports, such as audit.k8s.io/v1 for an audit policy. Keep the file and its flag.
+        - text: In the configuration file of the kind that the error names, change apiVersion to one that this release supports. For an audit policy, that is audit.k8s.io/v1. Keep the file and its flag.
 
 - name: invalid-bearer-token
   id: A20

@@ -235,7 +235,7 @@
       also: [LeaseNotRenewed, ExitedWithoutLease]
       subject: leases of controllers
       severity: medium
-      says: A controller lost its leader lease because the API server or etcd did not respond in time.
+      says: A controller lost its leader lease because the API server or etcd did not renew it in time.
       fix:
         - text: Check the API server and etcd at that time. The process exits on purpose when it cannot renew its lease.
 

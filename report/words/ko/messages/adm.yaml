@@ -255,7 +255,7 @@
 "kube-scheduler is not processing new pods.": "kube-scheduler가 새 pod를 처리하지 않습니다."
 "%d pod has been Pending since %s with no scheduling attempt.": "pod %d개가 %s부터 스케줄링 시도 없이 Pending 상태입니다."
 "%d pods are Pending with no scheduling attempt, the oldest since %s.": "pod %d개가 스케줄링 시도 없이 Pending 상태이며, 가장 오래된 것은 %s부터입니다."
-"A controller lost its leader lease because the API server or etcd did not respond in time.": "API 서버나 etcd가 제때 응답하지 않아 컨트롤러가 리더 리스를 잃었습니다."
+"A controller lost its leader lease because the API server or etcd did not renew it in time.": "API 서버나 etcd가 리더 리스를 제때 갱신하지 않아 컨트롤러가 리스를 잃었습니다."
 "Check the API server and etcd at that time. The process exits on purpose when it cannot renew its lease.": "그 시각의 API 서버와 etcd를 확인하십시오. 이 프로세스는 lease를 갱신하지 못하면 의도적으로 종료합니다."
 "%s has leader election disabled on %d of %d nodes.": "노드 %[3]d개 중 %[2]d개에서 %[1]s의 리더 선출이 꺼져 있습니다."
 "%s lost its leader lease %s within an hour. The first loss was at %s.": "%s이(가) 한 시간 안에 리더 리스를 %s 잃었습니다. 처음 잃은 시각은 %s입니다."

@@ -65,7 +65,7 @@
 "Set the port of the probes of %s to %s.": "%s의 프로브 포트를 %s(으)로 설정하십시오."
 "journalctl --vacuum-size=100M deletes the old journal. Once a sixth of the disk is free, run systemctl restart kubelet, which starts the pods again.": "journalctl --vacuum-size=100M은 오래된 저널을 삭제합니다. 디스크의 6분의 1이 비면 systemctl restart kubelet을 실행하십시오. 파드가 다시 시작됩니다."
 "Correct what keeps %s from starting, and start it with systemctl enable --now %s.": "%s의 시작을 막는 문제를 고치고 systemctl enable --now %s 명령으로 시작하십시오."
-"The input has the log, and no check explains it. Write the digest, which is redacted, and give it to a colleague or an assistant.": "입력에 로그가 있지만 어떤 검사로도 설명되지 않습니다. 민감한 값을 가린 다이제스트를 만들어 동료나 어시스턴트에게 전달하십시오."
+"Write the digest, which is redacted, and give it to a colleague or an assistant. The input has the log, and no check explains it.": "민감한 값을 가린 다이제스트를 만들어 동료나 어시스턴트에게 전달하십시오. 입력에 로그가 있지만 이를 설명하는 검사가 없습니다."
 "The API's load balancer or virtual IP is down, because %s is not running.": "%s이(가) 실행 중이 아니어서 API의 로드 밸런서 또는 가상 IP가 중단되었습니다."
 "%s uses the %s cgroup driver, but the kubelet uses %s.": "%s은(는) %s cgroup 드라이버를 쓰지만 kubelet은 %s을(를) 씁니다."
 "That is kubeadm's default. The input does not show the kubelet's configuration.": "이는 kubeadm의 기본값입니다. 입력에는 kubelet의 설정이 없습니다."

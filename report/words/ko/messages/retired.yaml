@@ -217,3 +217,6 @@
 "If it should be a member, join it again with an empty data directory.": "멤버여야 한다면 빈 데이터 디렉터리로 다시 합류시키십시오."
 "Find out why %s is not mounted. Mount it while etcd is stopped, and check that it has member/snap/db before you start etcd.": "%s이(가) 마운트되지 않은 이유를 찾으십시오. etcd를 중지한 상태에서 마운트하고, member/snap/db가 있는지 확인한 뒤 etcd를 시작하십시오."
 "--%s loses %s.": "--%s에서 %s이(가) 빠집니다."
+"A controller lost its leader lease because the API server or etcd did not respond in time.": "API 서버나 etcd가 제때 응답하지 않아 컨트롤러가 리더 리스를 잃었습니다."
+"The input has the log, and no check explains it. Write the digest, which is redacted, and give it to a colleague or an assistant.": "입력에 로그가 있지만 어떤 검사로도 설명되지 않습니다. 민감한 값을 가린 다이제스트를 만들어 동료나 어시스턴트에게 전달하십시오."
+"In the file that the error names, change apiVersion to one that this release supports, such as audit.k8s.io/v1 for an audit policy. Keep the file and its flag.": "오류에 나온 파일에서 apiVersion을 이 릴리스가 지원하는 값으로 바꾸십시오. 감사 정책이라면 audit.k8s.io/v1입니다. 파일과 플래그는 그대로 두십시오."

@@ -118,7 +118,7 @@
 "etcd cannot start because its data volume %s is mounted read-only.": "데이터 볼륨 %s이(가) 읽기 전용으로 마운트되어 etcd를 시작할 수 없습니다."
 "A component exits at startup because of an invalid flag or feature gate.": "잘못된 플래그나 기능 게이트 때문에 구성 요소가 시작 시 종료됩니다."
 "A component exits at startup because a configuration file has an unsupported apiVersion.": "설정 파일의 apiVersion이 지원되지 않아 구성 요소가 시작 시 종료됩니다."
-"In the file that the error names, change apiVersion to one that this release supports, such as audit.k8s.io/v1 for an audit policy. Keep the file and its flag.": "오류에 나온 파일에서 apiVersion을 이 릴리스가 지원하는 값으로 바꾸십시오. 감사 정책이라면 audit.k8s.io/v1입니다. 파일과 플래그는 그대로 두십시오."
+"In the configuration file of the kind that the error names, change apiVersion to one that this release supports. For an audit policy, that is audit.k8s.io/v1. Keep the file and its flag.": "오류에 나온 kind의 설정 파일에서 apiVersion을 이 릴리스가 지원하는 버전으로 바꾸십시오. 감사 정책은 audit.k8s.io/v1입니다. 파일과 그 플래그는 유지하십시오."
 "kube-proxy exits at startup because of its configuration, so Services do not work on its node.": "kube-proxy가 설정 때문에 시작 시 종료되어 해당 노드에서 Service가 동작하지 않습니다."
 "Remove the setting that the error names from the kube-proxy configuration. Then restart kube-proxy.": "오류에 나온 설정을 kube-proxy 설정에서 삭제하십시오. 그런 다음 kube-proxy를 재시작하십시오."
 "%s cannot start because its image has no command %q.": "이미지에 %[2]q 명령이 없어 %[1]s을(를) 시작할 수 없습니다."
