@@ -4,22 +4,21 @@ import (
 	"os"
 
 	"coldplane/analyze/logs/signature"
-	"coldplane/bundle/decode/boltpage"
 )
 
 // preloadSignatures parses the signatures of logs on another core while the inputs are opened. Databases alone do not need them.
 func preloadSignatures(inputs []string) {
 	for _, name := range inputs {
-		if !isBoltFile(name) {
+		if !mayBeDatabase(name) {
 			go signature.Table()
 			return
 		}
 	}
 }
 
-func isBoltFile(name string) bool {
-	fi, err := os.Stat(name)
-	if err != nil || !fi.Mode().IsRegular() { // a pipe can be read only once
+// mayBeDatabase reports a file that begins as those of bbolt do, with the page number 0.
+func mayBeDatabase(name string) bool {
+	if fi, err := os.Stat(name); err != nil || !fi.Mode().IsRegular() { // a pipe can be read only once
 		return false
 	}
 	f, err := os.Open(name)
@@ -27,6 +26,7 @@ func isBoltFile(name string) bool {
 		return false
 	}
 	defer f.Close()
-	_, err = boltpage.Open(f, fi.Size())
-	return err == nil
+	var page [8]byte
+	_, err = f.ReadAt(page[:], 0)
+	return err == nil && page == [8]byte{}
 }
