@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"coldplane/analyze"
-	"coldplane/analyze/logs/logline"
 	"coldplane/analyze/logs/scan"
 	"coldplane/bundle"
 	"coldplane/internal/diagnosis/observe/streak"
@@ -21,13 +20,15 @@ func excerptErrors(n *bundle.Node, seen *observed.Node, known []Group) (out []Gr
 	if !n.CollectedAt.IsZero() {
 		return nil
 	}
-	for _, o := range observed.Each[observation.Excerpt](seen) {
+	for excerpt, o := range observed.Each[observation.Excerpt](seen) {
+		if excerpt.Unsigned && len(seen.Texts) > 1 { // it was not picked by itself, and another text may show that it is over
+			continue
+		}
 		inFile := func(f Failure) bool { return f.Evidence.Ref.Input == o.Ref.Input && f.Evidence.Ref.Path == o.Ref.Path }
 		if slices.ContainsFunc(known, func(g Group) bool { return slices.ContainsFunc(g.Members(), inFile) }) {
 			continue
 		}
-		level := logline.Parse([]byte(o.Text)).Level
-		if text := scan.Redact(o.Text); (level == 'E' || statesFailure(text)) && Harmless(text) == "" && !isLogged(n, text, known) {
+		if text := scan.Redact(o.Text); (excerpt.Unsigned || statesFailure(text)) && Harmless(text) == "" && !isLogged(n, text, known) {
 			out = append(out, Group{Nodes: []string{n.Name}, Current: true,
 				Failure: Failure{Node: n.Name, Source: FromText, Error: syserr.Parse(text), Streak: streak.Streak{Count: 1}, Text: text, Evidence: analyze.See(o.Ref, text)}})
 		}

@@ -25,7 +25,9 @@ type Report struct {
 
 // An Excerpt is the last line about the control plane in a short text. Somebody picked those lines,
 // and may have cut or wrapped them so that they are no log any more.
-type Excerpt struct{}
+type Excerpt struct {
+	Unsigned bool // it is an error in the format of klog, and names no program
+}
 
 // LongestExcerpt is the most lines that such a text has.
 const LongestExcerpt = 40
@@ -82,15 +84,14 @@ func readLog(r *reader) {
 	}
 	readFailedStart(r)
 	for _, l := range r.Lines {
-		ours := func() bool { // a command would show whose log it is
-			return ofControlPlane.MatchString(l.Text) || r.Block.Text.Bare && klogError.MatchString(l.Text)
-		}
 		if n := r.Block.Text.Length(); n >= LongestExcerpt {
 			break
-		} else if l.Number > n+1-lastLines && !strings.HasPrefix(l.Text, "#") && ours() {
+		} else if l.Number > n+1-lastLines && !strings.HasPrefix(l.Text, "#") && ofControlPlane.MatchString(l.Text) {
 			taken := r.taken[l]
 			r.see(l, r.own(Detail, r.File.Path), Unknown, Excerpt{})
 			r.taken[l] = taken || r.Typed+r.Tool == ""
+		} else if l.Number > n+1-lastLines && r.Block.Text.Bare && klogError.MatchString(l.Text) { // a command would show whose log it is
+			r.see(l, r.own(Detail, r.File.Path+" unsigned"), Unknown, Excerpt{Unsigned: true})
 		}
 	}
 }
