@@ -83,7 +83,7 @@ lint: ## gofmt, vet and staticcheck
 
 # No importable package has changed in a way that breaks programs written against
 # one of RELEASES. Needs those commits in the clone.
-RELEASES := 000f7772d47b8073d705f1db8ae24eb007c5d489 c12b6eab5933fd19b7d132db115ad10bd8a2b906 682703d5dfb26310784802b8c3616aeb265b04dc 3384b566d320c6661b62822e1e9135d19011862f 181e68c040188ab847eded69f26b9f0f6ab1ebac
+RELEASES := 000f7772d47b8073d705f1db8ae24eb007c5d489 c12b6eab5933fd19b7d132db115ad10bd8a2b906 682703d5dfb26310784802b8c3616aeb265b04dc 3384b566d320c6661b62822e1e9135d19011862f 181e68c040188ab847eded69f26b9f0f6ab1ebac 771d67e835b3c3e2ed90f09cd2c4bc42f3833016
 AGAINST  ?= $(RELEASES)
 APIDIFF  := golang.org/x/exp/cmd/apidiff@v0.0.0-20261211212107-2c960c75c82f
 compat: ## compare the Go API with that of the releases

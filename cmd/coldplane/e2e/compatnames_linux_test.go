@@ -3,6 +3,7 @@ package e2e
 import (
 	"encoding/json"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -41,6 +42,7 @@ func TestCompatPrintedFields(t *testing.T) {
 	for _, c := range []struct{ release, command, file, below string }{
 		{"3384b566", "timeline --summary", "summary.json", ".incidents[]."},
 		{"181e68c0", "analyze", "report.json", ".recovery."},
+		{"771d67e8", "analyze", "report.json", ".choices[]."},
 	} {
 		dir := storedDir + "/" + c.release + "/"
 		_, out, _ := command(t, append(strings.Fields(c.command), "-o", "json", dir+"bundle.tar.zst")...)
@@ -67,8 +69,26 @@ func TestCompatMetrics(t *testing.T) {
 	}
 }
 
+func TestCompatScriptOptions(t *testing.T) {
+	const dir = storedDir + "/771d67e8/"
+	_, script, errs := command(t, "analyze", dir+"bundle.tar.zst", "-o", "script")
+	for option := range strings.FieldsSeq(string(readFile(t, dir+"script-options.txt"))) {
+		if !regexp.MustCompile(`(?m)^\s*(\S+ \| )*` + option + `( \| \S+)*\)`).MatchString(script) {
+			t.Errorf("the script does not take %s: %s", option, errs)
+		}
+	}
+}
+
+func TestCompatTimerFolder(t *testing.T) {
+	_, out, errs := command(t, "timeline", "--summary", "-o", "json", storedDir+"/771d67e8/timer")
+	var summary struct{ Incidents []json.RawMessage }
+	if err := json.Unmarshal([]byte(out), &summary); err != nil || len(summary.Incidents) != 3 {
+		t.Errorf("%d incidents, want 3: %v %s", len(summary.Incidents), err, errs)
+	}
+}
+
 func TestCompatMCPTools(t *testing.T) {
-	const dir = storedDir + "/181e68c0/"
+	const dir = storedDir + "/771d67e8/" // it has those of the releases before it
 	arguments := map[string][]string{}
 	for tool, err := range clitest.StartMCP(t, dir+"bundle.tar.zst").Tools(t.Context(), nil) {
 		if err != nil {
