@@ -58,16 +58,14 @@ func Containerd(fs systemd.FS, release string) *Config {
 	return c.Config
 }
 
-// readAll returns the entries of the main file and of its imports, breadth first.
+// readAll returns the entries of the main file and of its imports, breadth first. Only a file
+// that was loaded imports others: the imports line of "containerd config default" is no default of the daemon.
 func (c *containerd) readAll(fs systemd.FS) (files [][]Entry) {
 	var main []Entry
 	if len(fs.Glob(c.Main)) > 0 {
 		main = c.read(fs, c.Main)
 	}
 	c.release = cmp.Or(c.release, map[int]string{3: "v2.0", 4: "v2.3"}[versionOf(main)]) // the first that read it
-	if c.atLeast("v2.3") && len(valuesOf(main, "imports")) == 0 {
-		c.Imports = []string{"/etc/containerd/conf.d/*.toml"}
-	}
 	add := func(entries []Entry) {
 		files, c.Version = append(files, entries), max(c.Version, versionOf(entries))
 		for _, e := range valuesOf(entries, "imports") {

@@ -61,7 +61,9 @@ func TestContainerd(t *testing.T) {
 		want    string
 	}{
 		"not imported":         {"", files{mainFile: v2 + image("a"), dropIn: v2 + image("b")}, "sandbox_image=a@config.toml:3"},
-		"imported by default":  {"v2.3.9", files{mainFile: v2 + image("a"), dropIn: v2 + image("b")}, "sandbox_image=b@a.toml:3"},
+		"not imported in 2.3":  {"v2.3.9", files{mainFile: v2 + image("a"), dropIn: v2 + image("b")}, "sandbox_image=a@config.toml:3"},
+		"no main file":         {"v2.3.9", files{dropIn: v2 + image("b")}, ""},
+		"imported":             {"v2.3.9", files{mainFile: imports + image("a"), dropIn: v2 + image("b")}, "sandbox_image=b@a.toml:3"},
 		"imports switched off": {"v2.3.9", files{mainFile: "imports = []", dropIn: v2 + image("b")}, ""},
 		"1 replaces a plugin":  {"1.7.24~ds1", twoFiles, "SystemdCgroup=true@a.toml:4"},
 		"2 merges it":          {"v2.0.0", twoFiles, "sandbox_image=a@config.toml:4 SystemdCgroup=true@a.toml:4"},
