@@ -27,8 +27,9 @@ var _ = Rules.Add(&analyze.Rule{
 	Component:  component.Kubelet, Reason: reason.SwapEnabled,
 	Doc: analyze.Doc{
 		Title: "Swap is enabled, but the kubelet does not allow it",
-		Why:   "With failSwapOn: true, the default, the kubelet exits at its next start if any swap is active. The node works until then. A reboot often enables swap again through /etc/fstab.",
-		Fix:   "Turn swap off (swapoff) and remove it from /etc/fstab. To use swap on purpose, set failSwapOn: false and memorySwap.swapBehavior for the kubelet. Keep etcd out of swap.",
+		Why:   "With failSwapOn: true, the default, the kubelet exits at its next start if any swap is active, including zram. The node works until then. A reboot often enables swap again through /etc/fstab or a zram service.",
+		Fix: "Turn swap off (swapoff -a) and remove it from /etc/fstab. For zram, mask its unit (systemctl mask dev-zram0.swap), and disable zramswap or zram-config if the host has that service. " +
+			"To use swap on purpose, set failSwapOn: false and memorySwap.swapBehavior for the kubelet. Keep etcd out of swap.",
 		Links: []string{"https://kubernetes.io/docs/concepts/architecture/nodes/#swap-memory"},
 		Since: "v0.1",
 	},
@@ -58,47 +59,45 @@ func swapOn(p *analyze.Pass) error {
 		}
 		return nil
 	}
-	for i, s := range swaps.Items {
-		if strings.HasPrefix(s.Device, "/dev/zram") {
-			continue
-		}
-		area := msg.Text("Swap")
-		if s.Device != "" {
-			area = msg.Sprintf("Swap on %s", s.Device)
-		}
-		shown := strings.TrimSpace("swap " + s.Device)
-		if s.Size > 0 {
-			shown += " " + bundle.FormatBytes(s.Size)
-		}
-		ev := []analyze.Evidence{analyze.See(swaps.Refs[i], shown)}
-		if fl, err := kubelet.CommandLine.Try(p, p.Node()); err == nil {
-			if f, ok := fl.Get("fail-swap-on"); ok && strings.EqualFold(f.Value, "false") { // wins over the file
-				return nil
-			}
-		}
-		cfg, ok := kubelet.File.In(p)
-		if !ok {
-			if failing(p) {
-				p.Report(analyze.Finding{Subject: "swap", Severity: report.High, Confidence: report.Possible,
-					Text: msg.Sprintf("%s is enabled, and the kubelet keeps failing. The kubelet exits when swap is enabled, unless failSwapOn: false is set. Its configuration is not in the input.", area), Evidence: ev})
-				return nil
-			}
-			p.Unknown(bundle.KindKubelet, p.Node(), bundle.NotCollected, "the kubelet's failSwapOn setting")
-			return nil
-		}
-		if cfg.FailSwapOn != nil && !*cfg.FailSwapOn {
-			ev = append(ev, analyze.Context(cfg.Ref("/failSwapOn"), "failSwapOn: false"))
-			if !controlPlaneSwap(cfg) || !controlPlane(p) {
-				return nil
-			}
-			p.Report(analyze.Finding{Subject: "swap", Severity: report.Low, Text: msg.Sprintf("%s is enabled, and pods on this control-plane node may use it.", area), Evidence: ev})
-			return nil
-		}
-		p.Report(analyze.Finding{Subject: "swap", Severity: report.High,
-			Text:     msg.Sprintf("%s is enabled and failSwapOn is not false, so the kubelet will fail at its next start.", area),
-			Evidence: append(ev, analyze.Context(cfg.Ref("/failSwapOn"), "failSwapOn is true by default"))})
+	if len(swaps.Items) == 0 {
 		return nil
 	}
+	s := swaps.Items[0] // the kubelet counts every line of /proc/swaps
+	area := msg.Text("Swap")
+	if s.Device != "" {
+		area = msg.Sprintf("Swap on %s", s.Device)
+	}
+	shown := strings.TrimSpace("swap " + s.Device)
+	if s.Size > 0 {
+		shown += " " + bundle.FormatBytes(s.Size)
+	}
+	ev := []analyze.Evidence{analyze.See(swaps.Refs[0], shown)}
+	if fl, err := kubelet.CommandLine.Try(p, p.Node()); err == nil {
+		if f, ok := fl.Get("fail-swap-on"); ok && strings.EqualFold(f.Value, "false") { // wins over the file
+			return nil
+		}
+	}
+	cfg, ok := kubelet.File.In(p)
+	if !ok {
+		if failing(p) {
+			p.Report(analyze.Finding{Subject: "swap", Severity: report.High, Confidence: report.Possible,
+				Text: msg.Sprintf("%s is enabled, and the kubelet keeps failing. The kubelet exits when swap is enabled, unless failSwapOn: false is set. Its configuration is not in the input.", area), Evidence: ev})
+			return nil
+		}
+		p.Unknown(bundle.KindKubelet, p.Node(), bundle.NotCollected, "the kubelet's failSwapOn setting")
+		return nil
+	}
+	if cfg.FailSwapOn != nil && !*cfg.FailSwapOn {
+		ev = append(ev, analyze.Context(cfg.Ref("/failSwapOn"), "failSwapOn: false"))
+		if !controlPlaneSwap(cfg) || !controlPlane(p) {
+			return nil
+		}
+		p.Report(analyze.Finding{Subject: "swap", Severity: report.Low, Text: msg.Sprintf("%s is enabled, and pods on this control-plane node may use it.", area), Evidence: ev})
+		return nil
+	}
+	p.Report(analyze.Finding{Subject: "swap", Severity: report.High,
+		Text:     msg.Sprintf("%s is enabled and failSwapOn is not false, so the kubelet will fail at its next start.", area),
+		Evidence: append(ev, analyze.Context(cfg.Ref("/failSwapOn"), "failSwapOn is true by default"))})
 	return nil
 }
 

@@ -134,6 +134,7 @@
 "nothing runs on %s": "%s을(를) 사용하는 프로세스가 없음"
 "Confirm that %s. If not, collect and analyze again.": "다음을 확인하십시오: %s. 그렇지 않으면 다시 수집하고 분석하십시오."
 "Turn swap off, also for later boots. The kubelet does not start with it.": "스왑을 끄고 재부팅 후에도 꺼져 있게 하십시오. 스왑이 켜져 있으면 kubelet이 시작되지 않습니다."
+"If the host swaps to zram, also run systemctl mask dev-zram0.swap, and disable any zram service.": "호스트가 zram을 스왑으로 쓴다면 systemctl mask dev-zram0.swap도 실행하고 zram 서비스를 모두 비활성화하십시오."
 "%s. Otherwise %s does not start again.": "%s. 그러지 않으면 %s이(가) 다시 시작되지 않습니다."
 "Write kubeadm's default configuration for the kubelet, which does not start without one.": "kubelet은 설정 없이 시작되지 않으므로 kubeadm의 기본 설정을 작성하십시오."
 "Back up the credentials and issue a new kubelet.conf. The kubelet does not start with the old one.": "자격 증명을 백업하고 kubelet.conf를 새로 발급하십시오. 기존 파일로는 kubelet이 시작되지 않습니다."

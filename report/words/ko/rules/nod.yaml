@@ -12,8 +12,8 @@ NOD103:
   fix: {of: "49683149", text: "시간 서비스를 고쳐 시계가 서서히 맞춰지게 하십시오. 시계를 한 번에 맞춰야 한다면 다른 etcd 멤버가 모두 정상일 때 한 노드씩 하십시오."}
 NOD104:
   title: {of: "a5122317", text: "스왑이 켜져 있고 kubelet이 이를 받아들이지 않음"}
-  why: {of: "72f7a4cb", text: "기본값인 failSwapOn에서는 스왑이 하나라도 켜져 있으면 kubelet이 다음 시작 때 끝납니다. 노드는 그때까지 동작합니다. swap은 /etc/fstab 때문에 재부팅 뒤 다시 켜지는 일이 많습니다."}
-  fix: {of: "23500359", text: "스왑을 끄고(swapoff) /etc/fstab에서 제거하십시오. 의도적으로 스왑을 쓰려면 kubelet에 failSwapOn: false와 memorySwap.swapBehavior를 설정하십시오. etcd는 스왑을 쓰지 않게 하십시오."}
+  why: {of: "33383241", text: "기본값인 failSwapOn에서는 zram을 포함해 스왑이 하나라도 켜져 있으면 kubelet이 다음 시작 때 끝납니다. 노드는 그때까지 동작합니다. 스왑은 /etc/fstab이나 zram 서비스 때문에 재부팅 뒤 다시 켜지는 일이 많습니다."}
+  fix: {of: "111978cc", text: "스왑을 끄고(swapoff -a) /etc/fstab에서 제거하십시오. zram이라면 그 유닛을 마스크하고(systemctl mask dev-zram0.swap), 호스트에 zramswap이나 zram-config 서비스가 있으면 비활성화하십시오. 의도적으로 스왑을 쓰려면 kubelet에 failSwapOn: false와 memorySwap.swapBehavior를 설정하십시오. etcd는 스왑을 쓰지 않게 하십시오."}
 NOD105:
   title: {of: "7a2cede8", text: "kubelet과 런타임의 cgroup 드라이버가 다름"}
   why: {of: "c4b6aec8", text: "같은 cgroup을 둘이 관리하면 systemd가 다른 쪽이 만든 것을 없앱니다. 샌드박스가 바뀌거나 사라지고, 컨트롤 플레인 컨테이너가 자기 오류 없이 몇 분마다 정상 종료됩니다. 새 조합은 스스로 맞춥니다. 1.31 이상의 kubelet은 containerd 2나 CRI-O 1.28의 런타임 드라이버를 따릅니다."}
