@@ -66,6 +66,7 @@ var Files = &analyze.Fact[*Node]{
 		}
 		b.kubelet(cfg, flags)
 		b.caPairs()
+		b.doubtCAKeys()
 		if n := b.unused(c); n > 0 {
 			c.Beyond(MaxFiles, fmt.Sprintf("more files or directories below %s were not read (%d); no component is known to use them", l.PKIDir, n))
 		}
@@ -339,6 +340,43 @@ func (n *Node) CAKey(p string) Key {
 		}
 	}
 	return Key{State: KeyUnknown, Path: p}
+}
+
+// ExternalCA reports that the node has kubeadm's cluster CA, and is known not to have its key.
+func (n *Node) ExternalCA() bool {
+	return n.CAKey(PKIDir+"/ca.key").State == KeyAbsent && n.CA(ClusterCA) != nil
+}
+
+// doubtCAKeys makes the absent keys of CAs unknown if the input was stripped of its private keys. The manifest
+// of kube-controller-manager still tells: kubeadm gives it an empty signing key if the CA is external.
+func (b *builder) doubtCAKeys() {
+	if p := b.pod[staticpod.ControllerManager]; p != nil {
+		if f, ok := p.Flag("cluster-signing-key-file"); ok && f.Value == "" {
+			return
+		}
+	}
+	if !b.keysLeftOut() {
+		return
+	}
+	for _, ca := range b.out.caPairs {
+		if ca.Key.State == KeyAbsent {
+			ca.Key.State, ca.Key.Detail = KeyUnknown, ""
+		}
+	}
+}
+
+// keysLeftOut reports a PKI directory that has certificates of the node's own, and no private key at all.
+func (b *builder) keysLeftOut() (leftOut bool) {
+	for _, c := range slices.Concat(b.out.Credentials, b.out.caPairs) {
+		switch {
+		case !staticpod.Covers(PKIDir, c.Key.Path) && !staticpod.Covers(b.layout.PKIDir, c.Key.Path):
+		case c.Key.State != KeyAbsent && c.Key.State != KeyUnknown:
+			return false
+		case c.Role != SigningCA && c.Cert() != nil:
+			leftOut = true
+		}
+	}
+	return leftOut
 }
 
 // CAPairs returns the CAs of the distribution, and the one the

@@ -65,7 +65,7 @@ func invalid(what msg.Text, c *x509.Certificate, now time.Time) msg.Text {
 
 // expiryOf says who issues a certificate, which decides how it is renewed.
 func expiryOf(n *creds.Node, c *creds.Credential) defect.Expiry {
-	d := defect.Expiry{Path: c.Source.Path, ExternalCA: externalCA(n), Admin: c.Role == creds.KubeconfigClient && c.Config != nil && c.Config.Role == kubeconfig.Admin}
+	d := defect.Expiry{Path: c.Source.Path, ExternalCA: n.ExternalCA(), Admin: c.Role == creds.KubeconfigClient && c.Config != nil && c.Config.Role == kubeconfig.Admin}
 	if selfIssued(c) {
 		d.SelfIssuedBy = c.UsedBy()
 	}

@@ -87,7 +87,7 @@ func expiresSoon(p *analyze.Pass) error {
 				until = msg.Sprintf("%s (issued for %s)", until, msg.Duration(life))
 			}
 			validity, renewal := msg.Sprintf("It is valid until %s.", until), msg.Text("")
-			if external := externalCA(n); external && sev == report.Low {
+			if external := n.ExternalCA(); external && sev == report.Low {
 				sev = report.Medium
 				renewal = msg.Text("kubeadm cannot renew it, because the CA key is not on this node.")
 			}
@@ -117,12 +117,6 @@ func within(d time.Duration) msg.Text {
 		return msg.Text("within an hour of that")
 	}
 	return msg.Sprintf("within %s of that", msg.Duration(d))
-}
-
-// externalCA reports whether the cluster CA is on the node and its key is
-// known not to be.
-func externalCA(n *creds.Node) bool {
-	return n.CAKey(creds.PKIDir+"/ca.key").State == creds.KeyAbsent && n.CA(creds.ClusterCA) != nil
 }
 
 // endsWith finds another node's certificate of the same name that ends at

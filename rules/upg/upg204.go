@@ -13,6 +13,7 @@ import (
 	"coldplane/analyze/kubeconfig"
 	"coldplane/analyze/kubelet"
 	"coldplane/analyze/objects"
+	"coldplane/analyze/pki"
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
@@ -39,6 +40,7 @@ var _ = Rules.Add(&analyze.Rule{
 		Since: "v0.1",
 	},
 	Wants: []analyze.Need{running.Config, running.OnNode, running.Nodes, objects.Any, staticpod.Manifests, kubelet.File, host.Machine, kubeconfig.Files},
+	Uses:  []analyze.Need{pki.Files},
 	Run:   releaseNotes,
 })
 
@@ -155,8 +157,8 @@ func (c *noteCheck) adminGroup() {
 		}
 		names = append(names, n.Name)
 		ev = append(ev, analyze.See(a.Cert.Ref, "subject "+cert.Subject.String()))
-		_, err = n.Stat("/etc/kubernetes/pki/ca.key")
-		keyless = keyless && bundle.IsAbsent(err)
+		credentials, err := pki.Files.Try(c.p, n)
+		keyless = keyless && err == nil && credentials.ExternalCA()
 	}
 	switch {
 	case len(names) == 0:
