@@ -46,10 +46,18 @@ type Manager struct {
 	Subresource                 string // such as status; "" for the object itself
 }
 
-func (h *Head) addManager(m Manager, size int) {
-	h.Managers = append(h.Managers, m)
+// System reports that the manager is one of Kubernetes' own components.
+func (m Manager) System() bool {
 	switch m.Name {
 	case "kube-apiserver", "kube-controller-manager", "kube-scheduler", "kubelet", "k3s", "kubelite":
+		return true
+	}
+	return false
+}
+
+func (h *Head) addManager(m Manager, size int) {
+	h.Managers = append(h.Managers, m)
+	if m.System() {
 		h.ManagedBySystem += size
 	}
 }

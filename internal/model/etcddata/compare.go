@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"math"
 	"slices"
-	"strings"
 
 	"coldplane/analyze/etcdstore"
 	"coldplane/bundle/decode/walframe"
@@ -75,7 +74,7 @@ func (c Content) Beyond(other Content) (diff Difference) {
 	default:
 		return Difference{Relation: Same, Counted: true}
 	}
-	diff.count(c.Store, other.Store, fork)
+	diff.count(c, other, fork)
 	return diff
 }
 
@@ -93,9 +92,10 @@ func firstUnshared(s, other *etcdstore.Store) int64 {
 	return lowest
 }
 
-// count finds the objects that only s has, given a revision by which the histories had parted. Where compaction
+// count finds the objects that only c has, given a revision by which the histories had parted. Where compaction
 // hides the exact point, it lies after the last value that both still have.
-func (d *Difference) count(s, other *etcdstore.Store, fork int64) {
+func (d *Difference) count(c, against Content, fork int64) {
+	s, other := c.Store, against.Store
 	var shared int64
 	eachKey(s, func(v etcdstore.Version) {
 		if theirs, found := other.Latest(v.Key); found && theirs.Rev == v.Rev && v.Rev.Main < fork {
@@ -106,7 +106,7 @@ func (d *Difference) count(s, other *etcdstore.Store, fork int64) {
 	eachKey(other, func(v etcdstore.Version) {
 		ours, found := s.Latest(v.Key)
 		deleted := ours.Tombstone && ours.Rev.Main >= min(v.Rev.Main, fork) || !found && (v.Rev.Main <= shared || d.Relation == Ahead)
-		if name, ok := objectName(other, v); ok && deleted && !hasPrefix(name, collected) {
+		if name, ok := objectName(other, v); ok && deleted && !hasPrefix(name, collected) && !against.generated(name, v) {
 			d.Objects, d.Example = d.Objects+1, max(d.Example, name)
 		}
 	})
@@ -115,8 +115,8 @@ func (d *Difference) count(s, other *etcdstore.Store, fork int64) {
 		if !isObject || v.Rev.Main <= shared {
 			return
 		}
-		// What changes in a pod that both have is its status.
-		if _, found := other.Latest(v.Key); found && (v.Rev.Main < fork || strings.HasPrefix(name, "pods/")) {
+		theirs, found := other.Latest(v.Key)
+		if found && (v.Rev.Main < fork || c.onlyReconciled(name, v, against, theirs)) || c.generated(name, v) {
 			return
 		}
 		if d.Objects++; cmp.Or(cmp.Compare(v.Rev.Main, d.newest), cmp.Compare(name, d.Example)) > 0 {
@@ -124,22 +124,6 @@ func (d *Difference) count(s, other *etcdstore.Store, fork int64) {
 		}
 	})
 }
-
-// objectName returns a key without its prefix. ok is false unless it is that of an object which is not routine.
-func objectName(s *etcdstore.Store, v etcdstore.Version) (name string, ok bool) {
-	name, ok = strings.CutPrefix(v.Key, s.Prefix+"/")
-	return name, ok && !hasPrefix(name, routine)
-}
-
-func hasPrefix(name string, prefixes []string) bool {
-	return slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(name, prefix) })
-}
-
-// collected are the keys that a control plane deletes again by itself.
-var collected = []string{"pods/", "jobs/", "certificatesigningrequests/", "secrets/kube-system/bootstrap-token-", "secrets/kube-system/kubeadm-certs"}
-
-// routine are the keys that a control plane writes again by itself.
-var routine = []string{"leases/", "masterleases/", "peerserverleases/", "events/", "minions/", "csinodes/", "pods/kube-system/", "services/endpoints/", "endpointslices/", "ranges/"}
 
 // eachKey visits the current version of each key, in no order and without keeping a list.
 func eachKey(s *etcdstore.Store, visit func(etcdstore.Version)) {
