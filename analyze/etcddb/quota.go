@@ -1,11 +1,16 @@
 package etcddb
 
 import (
+	"cmp"
+	"path"
 	"slices"
 	"strconv"
+	"time"
 
 	"coldplane/analyze"
+	"coldplane/analyze/cri"
 	"coldplane/analyze/etcdstore"
+	"coldplane/analyze/host"
 	"coldplane/analyze/kubeadm"
 	"coldplane/analyze/logs"
 	"coldplane/analyze/logs/signature"
@@ -75,26 +80,29 @@ func (q *Quota) Message() msg.Text {
 
 const quotaFlag, quotaEnv = "quota-backend-bytes", "ETCD_QUOTA_BACKEND_BYTES"
 
-// QuotaOf is the quota of a node's member: the manifest's flag, its environment,
-// what a running etcd logged, its other settings, kubeadm-config, else etcd's default.
+// QuotaOf is the quota in effect for a node's member: that of the running etcd, else that of the manifest
+// which the kubelet takes, what etcd logged, its other settings, kubeadm-config, or etcd's default.
 var QuotaOf = &analyze.Fact[*Quota]{
 	Name:  "etcddb.quota",
 	Kinds: []bundle.Kind{bundle.KindManifests},
-	Needs: []analyze.Need{staticpod.Manifests, kubeadm.Cluster, logs.OnNode, config.OnNode},
+	Needs: []analyze.Need{staticpod.Manifests, kubeadm.Cluster, logs.OnNode, config.OnNode, cri.OnNode, host.Processes},
 	Compute: func(c *analyze.Ctx) (*Quota, error) {
-		q := &Quota{}
+		running := ofRunning(c)
+		var configured *Quota
+		contested := false
 		if m, err := staticpod.Manifests.Get(c); err == nil {
-			if pod := m.Component(staticpod.Etcd); pod != nil {
-				if fromPod(pod, q) {
-					return q, nil
-				}
-				// The manifest is there and sets none: etcd takes its default, unless a
-				// configuration file says otherwise.
-				if _, file := pod.Setting("config-file"); !file {
-					q.Bytes, q.Source, q.Ref, q.Text = DefaultQuota, msg.Const("etcd's default, the manifest sets none"), pod.Ref("/spec/containers/0"), "no --"+quotaFlag
-					return q, nil
-				}
-			}
+			rival := m.Rival(staticpod.Etcd)
+			configured, contested = QuotaIn(cmp.Or(rival, m.Component(staticpod.Etcd))), rival != nil
+		}
+		q := &Quota{}
+		if running == nil && contested && fromLog(c, q) { // the kubelet may have started either file
+			running = q
+		}
+		switch {
+		case configured != nil && (running == nil || running.Bytes == configured.Bytes):
+			return configured, nil // it cites the line to edit
+		case running != nil:
+			return running, nil
 		}
 		if fromLog(c, q) {
 			return q, nil
@@ -114,20 +122,99 @@ var QuotaOf = &analyze.Fact[*Quota]{
 	},
 }
 
-func fromPod(pod *staticpod.Pod, q *Quota) bool {
-	for _, f := range pod.Flags {
-		if f.Name == quotaFlag && q.set(f.Value) {
-			q.Source, q.Ref, q.Text = msg.Const("manifest"), f.Ref, f.Text()
-			return true
+// QuotaIn returns the quota that a manifest gives etcd. It is nil if pod is, if etcd would refuse
+// the value, and if a configuration file decides.
+func QuotaIn(pod *staticpod.Pod) *Quota {
+	if pod == nil {
+		return nil
+	}
+	for _, f := range slices.Backward(pod.Flags) {
+		if f.Name == quotaFlag {
+			return parseQuota(f.Value, msg.Const("manifest"), f.Ref, f.Text())
 		}
 	}
 	for _, e := range pod.Env {
-		if e.Name == quotaEnv && q.set(e.Value) {
-			q.Source, q.Ref, q.Text = msg.Const("environment variable in the manifest"), e.Ref, e.Name+"="+e.Value
-			return true
+		if e.Name == quotaEnv {
+			return parseQuota(e.Value, msg.Const("environment variable in the manifest"), e.Ref, e.Name+"="+e.Value)
 		}
 	}
-	return false
+	if _, file := pod.Setting("config-file"); file {
+		return nil
+	}
+	return parseQuota("0", msg.Const("etcd's default, the manifest sets none"), pod.Ref("/spec/containers/0"), "no --"+quotaFlag)
+}
+
+// parseQuota returns nil for a value that is no number.
+func parseQuota(value, source string, ref bundle.Ref, text string) *Quota {
+	if q := (&Quota{Source: source, Ref: ref, Text: text}); q.set(value) {
+		return q
+	}
+	return nil
+}
+
+// ofRunning returns the quota of the etcd that runs, or nil if the input does not show it.
+func ofRunning(c *analyze.Ctx) *Quota {
+	e, ok := runningEtcd(c)
+	if !ok {
+		return nil
+	}
+	source := msg.Const("the running etcd")
+	flags := config.ParseFlags(e.command, e.ref)
+	plain := len(e.command) > 0 && path.Base(e.command[0]) == staticpod.Etcd && !slices.ContainsFunc(flags, func(f staticpod.Flag) bool { return f.Name == "config-file" })
+	for _, f := range slices.Backward(flags) {
+		if plain && f.Name == quotaFlag {
+			return parseQuota(f.Value, source, e.ref, f.Text())
+		}
+	}
+	if l, err := logs.OnNode.Get(c); err == nil && !e.started.IsZero() {
+		const rounding = 2 * time.Second // of a process's start time
+		if hit, ok := l.LastEvent(signature.Etcd, event.QuotaSet); ok && hit.Time.After(e.started.Add(-rounding)) {
+			return parseQuota(hit.Value("quota-size-bytes"), msg.Const("etcd's log"), hit.Ref(), hit.Excerpt())
+		}
+	}
+	value, inEnv := e.env[quotaEnv]
+	_, hasFile := e.env["ETCD_CONFIG_FILE"]
+	switch {
+	case !plain || hasFile || e.env == nil || inEnv && value == nil:
+		return nil
+	case inEnv:
+		return parseQuota(*value, source, e.ref, quotaEnv+"="+*value)
+	}
+	return parseQuota("0", source, e.ref, "no --"+quotaFlag)
+}
+
+// A liveEtcd is how a container or a process was started. What is not known is zero.
+type liveEtcd struct {
+	command []string
+	env     map[string]*string
+	started time.Time
+	ref     bundle.Ref
+}
+
+// runningEtcd returns the node's etcd. ok is false if none runs, or if there are several, such as one for Events.
+func runningEtcd(c *analyze.Ctx) (e liveEtcd, ok bool) {
+	var containers, processes []liveEtcd
+	if runtime, err := cri.OnNode.Get(c); err == nil {
+		for _, x := range runtime.Of(staticpod.Etcd) {
+			if x.State == cri.Running && x.Namespace == "kube-system" {
+				containers = append(containers, liveEtcd{x.Command, x.Env, x.Began(), x.Where()})
+			}
+		}
+	}
+	if table, err := host.Processes.Get(c); err == nil {
+		for i, p := range table.Items {
+			if p.Comm == staticpod.Etcd {
+				processes = append(processes, liveEtcd{p.Args, nil, *cmp.Or(p.StartedAt, &time.Time{}), table.Refs[i]})
+			}
+		}
+	}
+	switch {
+	case len(containers) == 1 && (containers[0].command != nil || len(processes) != 1):
+		return containers[0], true
+	case len(processes) == 1:
+		return processes[0], true
+	}
+	return e, false
 }
 
 // fromLog takes what the last start of etcd said.

@@ -66,7 +66,11 @@ func (c *cluster) clearAlarm(root *report.Finding) (*plan, *budget) {
 			if !slices.ContainsFunc(members, b.mustShrink) {
 				p.title = msg.Sprintf("Raise etcd's quota to %s and disarm the alarm", bundle.FormatBytes(b.raised))
 			}
-			p.actions = append(p.actions, editFile{n, component.Etcd, []report.Change{raise}})
+			if configuredQuota(n) == b.raised {
+				p.actions = append(p.actions, restart{node: n, components: []report.ComponentName{component.Etcd}})
+			} else {
+				p.actions = append(p.actions, editFile{n, component.Etcd, []report.Change{raise}})
+			}
 		}
 	}
 	for _, n := range members {

@@ -8,6 +8,7 @@ import (
 	"coldplane/analyze/host"
 	"coldplane/bundle"
 	"coldplane/bundle/hostfacts"
+	"coldplane/internal/model/component"
 	"coldplane/internal/model/defect"
 	"coldplane/internal/model/space"
 	"coldplane/internal/text/msg"
@@ -60,12 +61,23 @@ func (c *cluster) budget(members []*node, full defect.NoSpace) (b *budget, ok bo
 		return b, true
 	}
 	b.raised, ok = b.usage.Quota(cmp.Or(largest, etcddb.DefaultQuota))
+	for _, n := range members { // somebody has tried to raise it
+		b.raised = max(b.raised, configuredQuota(n))
+	}
 	if b.tight = below(b.raised); b.shortage() != "" {
 		b.raised = (b.usage.LeastQuota()/mib + 1) * mib
 		b.tight = below(b.raised)
 	}
 	// An edit could lower a quota that is not known.
 	return b, ok && !slices.ContainsFunc(b.tight, func(n *node) bool { return n.files != nil && b.quotas[n] == 0 })
+}
+
+// configuredQuota is the quota that a node's own manifest sets, which need not be in effect; 0 without a valid one.
+func configuredQuota(n *node) int64 {
+	if q := etcddb.QuotaIn(n.pod(component.Etcd)); q != nil && q.Set && !q.Off {
+		return q.Bytes
+	}
+	return 0
 }
 
 // lacksRoom is false for a member that somebody has made room on already.
