@@ -40,7 +40,12 @@ func newEdit(text string, changes ...report.Change) (e *edit, ok bool) {
 	e = &edit{inserted: map[int][]string{}, deleted: map[int]bool{}}
 	e.lines, e.commented = uncommented(text)
 	for _, c := range changes {
-		if !plain.MatchString(c.Flag) || !plain.MatchString(c.Value) || !e.apply(c) {
+		if c.Op == replaceScalar {
+			ok = e.replaceScalar(c)
+		} else {
+			ok = plain.MatchString(c.Flag) && plain.MatchString(c.Value) && e.apply(c)
+		}
+		if !ok {
 			return nil, false
 		}
 	}
