@@ -26,6 +26,7 @@ const (
 	ClassAddress Class = "an address is not on this host"
 	ClassDisk    Class = "no space left on the device"
 	ClassData    Class = "etcd's data cannot be read"
+	ClassBlocked Class = "etcd cannot use its data directory"
 	ClassBehind  Class = "the raft log is shorter than what was acknowledged"
 	ClassMembers Class = "the member list and the flags disagree"
 	ClassVersion Class = "the binary is older than the data"
@@ -39,7 +40,7 @@ const (
 )
 
 // Classes are all of them.
-var Classes = []Class{ClassOrderly, ClassFlag, ClassConfig, ClassNoFlag, ClassFile, ClassPort, ClassAddress, ClassDisk, ClassData, ClassBehind, ClassMembers, ClassVersion, ClassMachine, ClassStore, ClassTLS, ClassLease, ClassPanic, ClassError}
+var Classes = []Class{ClassOrderly, ClassFlag, ClassConfig, ClassNoFlag, ClassFile, ClassPort, ClassAddress, ClassDisk, ClassData, ClassBlocked, ClassBehind, ClassMembers, ClassVersion, ClassMachine, ClassStore, ClassTLS, ClassLease, ClassPanic, ClassError}
 
 // ClassOf returns the class of a reason for which a run ended.
 func ClassOf(r report.Reason) Class {
@@ -60,8 +61,10 @@ func ClassOf(r report.Reason) Class {
 		return ClassAddress
 	case reason.DiskFull:
 		return ClassDisk
-	case reason.DataCorrupt, reason.DataWriteFailed:
+	case reason.DataCorrupt:
 		return ClassData
+	case reason.DataBlocked, reason.DataWriteFailed:
+		return ClassBlocked
 	case reason.RaftLogBehind:
 		return ClassBehind
 	case reason.MemberMismatch, reason.MemberRemoved:

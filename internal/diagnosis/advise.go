@@ -84,7 +84,7 @@ func (d *Diagnosis) steps(findings []report.Finding) (out []report.Step) {
 		var steps []report.Step
 		if _, waits := f.Defect.(propose.TooEarly); waits {
 			steps = []report.Step{look.Host(msg.Text("Wait two minutes without changing anything, then collect and analyze again."), "sudo coldplane collect")}
-		} else if steps = remedy.For(d.Platform, f.Defect); steps == nil {
+		} else if steps = remedy.For(d.Platform, d.withDataAtStake(&f)); steps == nil {
 			steps = f.Fix
 		}
 		for _, s := range steps {

@@ -41,7 +41,7 @@ func withLostData(p *analyze.Pass, f analyze.Finding) analyze.Finding {
 		f.Text = msg.Sentences(f.Text, msg.Sprintf("The data in %s is damaged, so etcd cannot go back to it.", old.Path))
 		return f
 	}
-	empty.Moved = old.Path
+	empty.Moved, empty.Whole, empty.Voters = old.Path, old.Startable(), len(old.Members())
 	if f.Defect = empty; !slices.ContainsFunc(f.Evidence, func(e analyze.Evidence) bool { return e.Ref == old.DB.Ref() }) {
 		f.Text = msg.Sentences(f.Text, msg.Sprintf("The newest other data on this node is in %s.", old.Path))
 	}

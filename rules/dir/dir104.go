@@ -91,8 +91,10 @@ func other(p *analyze.Pass, etcd *config.Component, data *etcddata.Account, d *e
 		f.Severity, f.Text, unused.Newer = report.High, stranded(data, d), true
 	case data.Uncompared(d):
 		f.Text = msg.Sentences(f.Text, msg.Text("The databases were not compared, so it may have changes that the cluster lacks."))
-	case d.ToUsed.Objects > 0 && d.ToUsed.Relation != etcddata.OtherCluster:
-		f.Text = msg.Sentences(f.Text, msg.Sprintf("Only %s has %s.", d.Path, d.ToUsed.Describe()))
+	}
+	if f.Severity == report.Info && d.HasNewerObjects() && !d.OfPlan() && !slices.Contains(data.Stranded, d) {
+		f.Reason, unused.LeftBehind = reason.NewerDataUnused, true
+		f.Text = msg.Sentences(leftBehind(d), f.Text, msg.Sprintf("Only %s has %s.", d.Path, d.ToUsed.Describe()))
 	}
 	f.Evidence = append([]analyze.Evidence{analyze.See(d.DB.Ref(), about(p, d).String())}, dataDirSetting(p, etcd, analyze.Expect)...)
 	if used.DB != nil {
@@ -102,6 +104,14 @@ func other(p *analyze.Pass, etcd *config.Component, data *etcddata.Account, d *e
 		f.Defect = defect.LeftByPlan
 	}
 	p.Report(f)
+}
+
+// leftBehind is the line that the default report has for newer data which may have been given up on purpose.
+func leftBehind(d *etcddata.Dir) msg.Text {
+	if d.GivenUp {
+		return msg.Count(d.ToUsed.Objects, "The restore left a change to %d object behind in %s.", "The restore left changes to %d objects behind in %s.", d.Path)
+	}
+	return msg.Count(d.ToUsed.Objects, "A change to %d object is only in the unused directory %s.", "Changes to %d objects are only in the unused directory %s.", d.Path)
 }
 
 // stranded says what the cluster lacks of an unused directory.

@@ -24,6 +24,7 @@ import (
 	"coldplane/internal/model/kinedb"
 	"coldplane/internal/model/procedure"
 	"coldplane/internal/model/reason"
+	"coldplane/internal/model/syserr"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 	"coldplane/rules/internal/partly"
@@ -170,7 +171,7 @@ func (in *inspection) keepDatabase(f *analyze.Finding, db *etcddb.DB) {
 	if db == nil || db.Store == nil || !db.Store.Clean() || len(db.Store.LacksMessage()) > 0 || in.voter > 1 {
 		return
 	}
-	f.Args, f.Defect = restorable(db.Dir), defect.DataLost{Left: defect.Database}
+	f.Args, f.Defect = restorable(db.Dir), defect.DataLost{Left: defect.Database, Voters: in.voter}
 }
 
 // dir judges one data directory.
@@ -235,9 +236,7 @@ func (in *inspection) logs() bool {
 	in.strangers(l)
 	in.locked(l)
 	hits := append(slices.DeleteFunc(l.Reporting(signature.Etcd, reason.DataCorrupt), func(h logs.At) bool { return !h.Stat.Sig.Ends() }), lostInPages(l)...)
-	if len(hits) == 0 || slices.ContainsFunc(hits, func(h logs.At) bool { // that is no damage: STA302, NOD101
-		return strings.Contains(h.Excerpt(), "permission denied") || strings.Contains(h.Excerpt(), "no space left on device")
-	}) {
+	if len(hits) == 0 || obstructed(hits) { // that is no damage: STA302, NOD101
 		return true
 	}
 	h := hits[len(hits)-1]
@@ -278,6 +277,15 @@ func (in *inspection) logs() bool {
 		Evidence: evidence, Defect: broken,
 	}, false, false)
 	return true
+}
+
+// obstructed reports that the last of some errors comes from an obstacle. The line before a panic names it.
+func obstructed(hits []logs.At) bool {
+	const near = 20 // lines
+	last := hits[len(hits)-1]
+	return slices.ContainsFunc(hits, func(h logs.At) bool {
+		return h.Stream == last.Stream && last.Line-h.Line <= near && syserr.ObstacleIn(h.Excerpt()+" error: "+h.Value("error")).Reason != ""
+	})
 }
 
 // lostInPages are the panics of etcd whose stack begins where the database's pages are

@@ -28,7 +28,7 @@ func remains(p *analyze.Pass, d *etcddir.Dir) *analyze.Finding {
 			Text:     msg.Sentences(msg.Sprintf("The database is at revision %d, but without the WAL etcd cannot start as the same member.", db.Store.Current()), logless(db.Store)),
 			Evidence: []analyze.Evidence{analyze.Context(db.Ref(), fmt.Sprintf("revision %d", db.Store.Current()))},
 			Args:     restorable(d),
-			Defect:   defect.DataLost{Left: defect.Database, Missing: true}}
+			Defect:   defect.DataLost{Left: defect.Database, Missing: true, Voters: soleMember(db.Store)}}
 	}
 	dirs, err := etcdwal.OnNode.Try(p, p.Node())
 	if err != nil {
@@ -51,6 +51,14 @@ func remains(p *analyze.Pass, d *etcddir.Dir) *analyze.Finding {
 		f.Text = msg.Sprintf("The WAL has entries 1 to %d, but the raft snapshot files depend on the lost database. etcd will not start without it.", l.LastIndex)
 	}
 	return f
+}
+
+// soleMember is 1 if a database lists one member, and else 0: of several, none may have quorum or a log.
+func soleMember(s *etcdstore.Store) int {
+	if len(s.Members) == 1 {
+		return 1
+	}
+	return 0
 }
 
 func rebuildsUpTo(index uint64) msg.Text {

@@ -12,6 +12,8 @@ import (
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/episode"
 	"coldplane/internal/model/excerpt"
+	"coldplane/internal/model/reason"
+	"coldplane/internal/model/syserr"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
@@ -53,12 +55,17 @@ func Pasted(p *analyze.Pass, n *bundle.Node) (analyze.Finding, bool) {
 	lines, _ := Lines(p.Rule().ID, excerpt.Set) // they name no condition
 	for _, x := range lines {
 		for _, e := range all {
-			if slices.ContainsFunc(x.IDs, e.Answers) && x.fits(e.Text) && !x.endedInLog(p, n) {
+			if slices.ContainsFunc(x.IDs, e.Answers) && x.fits(e.Text) && !x.mistakesObstacle(e.Text) && !x.endedInLog(p, n) {
 				return x.findingOf(n, e), true
 			}
 		}
 	}
 	return analyze.Finding{}, false
+}
+
+// mistakesObstacle reports a report of damaged data whose error names something else that keeps etcd from its files.
+func (x *Line) mistakesObstacle(text string) bool {
+	return x.Reason == reason.DataCorrupt && syserr.ObstacleIn(text).Reason != ""
 }
 
 // endedInLog reports that the scanner has read the error too, and that its log shows the end of it.

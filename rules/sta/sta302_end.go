@@ -188,8 +188,13 @@ func (j *judgement) stops(e *ending) (count int, how msg.Text) {
 }
 
 func (j *judgement) exit(e *ending) defect.Exit {
-	return defect.Exit{Of: j.status.Component, Reason: e.reason, Silent: e.words == "" && e.cause == "",
-		Forbidden: strings.Contains(strings.Join(e.errors, " "), "permission denied"), OnHost: e.run.Container == nil && e.run.Log.Stream.OnHost}
+	text := strings.Join(e.errors, " ")
+	d := defect.Exit{Of: j.status.Component, Reason: e.reason, Silent: e.words == "" && e.cause == "",
+		Forbidden: strings.Contains(text, "permission denied") || strings.Contains(text, "operation not permitted"), OnHost: e.run.Container == nil && e.run.Log.Stream.OnHost}
+	if o := syserr.ObstacleIn(text); e.reason == reason.DataBlocked || d.Of == component.Etcd && (o.Stray() || strings.Contains(text, "lock") && o.Locked) {
+		d.Obstacle = o
+	}
+	return d
 }
 
 // lostAPIServer reports a failed connection of a component that talks to the API server and not to etcd.

@@ -152,6 +152,7 @@ var causeByClass = map[logs.Class]msg.Text{
 	logs.ClassAddress: msg.Text("an address is not on this host"),
 	logs.ClassDisk:    msg.Text("no space is left on the device"),
 	logs.ClassData:    msg.Text("etcd's data cannot be read"),
+	logs.ClassBlocked: msg.Text("it cannot use its data directory"),
 	logs.ClassBehind:  msg.Text("the raft log is shorter than what was acknowledged"),
 	logs.ClassMembers: msg.Text("the member list and the flags disagree"),
 	logs.ClassVersion: msg.Text("the binary is older than the data"),

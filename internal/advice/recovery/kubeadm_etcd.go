@@ -1,7 +1,6 @@
 package recovery
 
 import (
-	"cmp"
 	"path"
 	"slices"
 	"strings"
@@ -14,6 +13,7 @@ import (
 	"coldplane/internal/advice/shell"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/etcddata"
+	"coldplane/internal/text/lazyregexp"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
@@ -25,6 +25,8 @@ func (s kubeadmScript) renderEtcd(a action) bool {
 		return s.stop(a.node)
 	case resume:
 		return s.resume(a.node)
+	case handBack:
+		return s.handBack(a.node)
 	case useData:
 		return s.useData(a)
 	case retire:
@@ -73,26 +75,46 @@ func (s kubeadmScript) home(n *node) (dir string, changes []report.Change) {
 	return "", nil
 }
 
-// moveTo are the changes that make the etcd pod of a node use a directory of the host, under the same name.
+// moveTo are the changes that make the etcd pod of a node use a directory of the host. The container sees it under the
+// same name, unless that needs quoting: the kubelet expands $(NAME) in a command, and etcdctl and kubeadm get it from there.
 func moveTo(n *node, dir string) (changes []report.Change, ok bool) {
 	pod := n.pod(component.Etcd)
 	for _, m := range pod.Spec.Containers[pod.Main()].VolumeMounts {
-		if at := pod.Resolve(pod.Main(), m.MountPath); m.Name == "etcd-data" && at.Kind == staticpod.Host {
-			for _, field := range [][2]string{{"mountPath: ", m.MountPath}, {" path: ", at.HostPath}} {
-				if field[1] != dir {
-					changes = append(changes, report.Change{Op: report.ReplaceText, Old: field[1], Value: dir, Line: lineOf(n.read(n.etcdFile()), field[0]+field[1])})
-				}
-			}
-			return append(changes, set("data-dir", dir)), true
+		at := pod.Resolve(pod.Main(), m.MountPath)
+		if m.Name != "etcd-data" || at.Kind != staticpod.Host {
+			continue
 		}
+		inside := dir
+		if !plain.MatchString(dir) {
+			inside = m.MountPath
+		}
+		text := n.read(n.etcdFile())
+		for _, field := range [][3]string{{"mountPath", m.MountPath, inside}, {"path", at.HostPath, dir}} {
+			if key, old, now := field[0], field[1], field[2]; path.Clean(old) != now {
+				changes = append(changes, setScalar(text, key, old, now))
+			}
+		}
+		switch old := n.etcdSetting("data-dir"); {
+		case plain.MatchString(old) && plain.MatchString(inside):
+			changes = append(changes, set("data-dir", inside))
+		case old != inside:
+			changes = append(changes, setScalar(text, "", "--data-dir="+old, "--data-dir="+inside))
+		}
+		return changes, true
 	}
 	return nil, false
 }
 
-// lineOf is the number of the first line that ends in a text, -1 without one.
-func lineOf(text, end string) int {
-	return cmp.Or(slices.IndexFunc(strings.Split(text, "\n"), func(line string) bool { return strings.HasSuffix(line, end) })+1, -1)
+// storedDataDir checks that kubeadm-config, which a command prints, has a data directory. YAML may have quoted,
+// escaped and folded a name that is not plain, so only its letters, digits and slashes are compared.
+func storedDataDir(get, dir string) check {
+	if plain.MatchString(dir) {
+		return prints(get+"jsonpath='{.data}'", dir)
+	}
+	return prints(get+"jsonpath='{.data.ClusterConfiguration}' | LC_ALL=C tr -cd 'A-Za-z0-9/'", "dataDir"+unusual.ReplaceAllString(dir, ""))
 }
+
+var unusual = lazyregexp.New(`[^A-Za-z0-9/]`)
 
 func set(flag, value string) report.Change {
 	return report.Change{Op: report.SetFlag, Flag: flag, Value: value}

@@ -211,7 +211,7 @@ func (c *cluster) goOnWith(set dataset, all []dataset) *plan {
 	homes := map[string]bool{}
 	for _, n := range nodes {
 		use := n.using(set[n], set[n].Path)
-		if set[n].MemberDir() == set[n].Path {
+		if set[n].MemberDir() == set[n].Path || !fitsOnALine(set[n].Path) {
 			use = n.using(set[n], cmp.Or(n.dataDir(), c.EtcdDir))
 		}
 		if homes[use.to] = true; !n.runsOn(set[n]) {

@@ -8,6 +8,7 @@ import (
 	"coldplane/internal/advice/look"
 	"coldplane/internal/advice/shell"
 	"coldplane/internal/model/defect"
+	"coldplane/internal/model/syserr"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
@@ -52,8 +53,11 @@ func ofData(p shell.Platform, d any) steps {
 				"lsblk -f; journalctl -b --no-pager | grep -F "+shell.Quote(d.Disk.Target)+" | head")}
 		}
 		if d.Moved != "" {
-			return steps{look.Do(stop), look.Host(msg.Sprintf("Check that %s is this member's latest data. If so, point etcd at it or copy it back.", d.Moved), "ls -lR --time-style=full-iso "+shell.Quote(d.Moved)),
-				wayBack(p, defect.DataLost{Missing: true})}
+			back := steps{look.Do(stop), look.Host(msg.Sprintf("Check that %s is this member's latest data. If so, point etcd at it or copy it back.", d.Moved), "ls -lR --time-style=full-iso "+shell.Quote(d.Moved))}
+			if d.Whole {
+				return back
+			}
+			return append(back, wayBack(p, defect.DataLost{Missing: true, Voters: d.Voters}))
 		}
 		return steps{look.Do(stop),
 			look.Host("Look for the real data on an unmounted disk or under another path. If you find it, mount it or point etcd at it.", "lsblk -f; findmnt "+shell.Quote(d.Dir)+"; find / -xdev -path '*/member/snap/db' -ls 2>/dev/null"),
@@ -90,6 +94,8 @@ func ofData(p shell.Platform, d any) steps {
 		if d.Newer {
 			return steps{look.Host("Do not restart etcd or delete anything. The unused directory has the newer data.", list),
 				{Text: "Copy both directories off the node. Then point etcd at the one that holds the cluster's data."}, keepDataDir}
+		} else if d.LeftBehind {
+			first, list = msg.Sprintf("List the objects that differ if you did not mean to give them up. Keep %s until you have created them again.", d.Dir), "coldplane diff "+shell.Quote(d.Dir)+" "+shell.Quote(d.Used)
 		} else if d.Restored {
 			first = msg.Sprintf("Stop the API servers and etcd on every node if you want to use the restored data. Then set the hostPath of etcd-data, and etcd.local.dataDir in kubeadm-config, to %s.", d.Dir)
 		}
@@ -97,6 +103,8 @@ func ofData(p shell.Platform, d any) steps {
 	case defect.TwoLogs:
 		return steps{look.Do(msg.Sprintf("Stop etcd and replace the log in %s with the one in %s, but only if a snapshot was restored here. Keep the old log.", d.Used, d.Unused)),
 			{Text: "Pass both --data-dir and --wal-dir to the next restore."}}
+	case defect.FullWithData:
+		return ofFullWithData(p, d)
 	case defect.NoSpace:
 		return ofNoSpace(p, d)
 	case defect.SnapshotDamaged:
@@ -109,6 +117,35 @@ func ofData(p shell.Platform, d any) steps {
 	return nil
 }
 
+// ofFullWithData adds to the steps for a full disk what must not be deleted, and what room does not repair.
+func ofFullWithData(p shell.Platform, d defect.FullWithData) steps {
+	out := slices.Clone(For(p, d.Disk))
+	if d.Keep != "" {
+		keep := msg.Sprintf("Make room, but keep %s, from which etcd's data can be recovered.", d.Keep)
+		out[0] = look.With(msg.Sentences(keep, cmp.Or(out[0].Message, msg.Plain(out[0].Text))), out[0])
+	}
+	if d.Damage != "" {
+		out = append(slices.DeleteFunc(out, func(s report.Step) bool { return s == freeJournal }),
+			look.Do(msg.Sprintf("Collect and analyze again once there is room, to get the plan for etcd's data. Room alone does not bring etcd back, because its files are damaged or missing (%s).", d.Damage)))
+	}
+	return out
+}
+
+// ofObstacle is for an etcd that cannot use files of which nothing shows damage. o is zero if its error does not say why.
+func ofObstacle(o syserr.Obstacle) steps {
+	keep := look.Do("Keep the member and its data. This error shows no damage, and a restore would lose the writes since its snapshot.")
+	list := "ls -ld " + shell.Quote(o.InWay) + " " + shell.Quote(path.Dir(o.InWay))
+	switch {
+	case o.Locked:
+		return append(slices.Clone(plain[defect.DatabaseLocked]), keep)
+	case o.Stray():
+		return steps{look.Host(msg.Sprintf("Move %s out of the data directory while etcd is stopped, and start etcd. It keeps no data under that name. Leave the other files as they are.", o.InWay), list), keep}
+	case o.InWay != "":
+		return steps{look.Host(msg.Sprintf("Find out what is in the way at %s, such as a mount or a directory in the place of a file. Put etcd's own files back there before you start it.", o.InWay), list), keep}
+	}
+	return steps{look.Host(msg.Text("Check the disk and the file system of etcd's data directory, and fix what the error names."), "journalctl -k -p warning -n 50 --no-pager"), keep}
+}
+
 // wayBack says where a member gets its data from.
 func wayBack(p shell.Platform, d defect.DataLost) report.Step {
 	switch {
@@ -117,10 +154,14 @@ func wayBack(p shell.Platform, d defect.DataLost) report.Step {
 			"The restore can fail while the damaged directory is in place. Do not start the server without data, because it may found a new cluster. See %s", p.EtcdDir, p.RestoreGuide())))
 	case d.Voters > 1:
 		return look.Destroys(report.ReplacesMember, look.Do(msg.Text("Check that the other members have quorum. Only if they do, remove this member and add it again with an empty data directory.")))
+	case d.Left == defect.WholeLog && d.Voters == 1:
+		return look.Do(msg.Text("Start etcd, which rebuilds the database from the log. Check the number of objects before you start the API servers."))
 	case d.Left == defect.WholeLog:
 		return look.Destroys(report.ReplacesMember, look.Do(msg.Text("Replace this member if the other members have quorum. If it is the only member, start etcd, which rebuilds the database from the log. Check the number of objects before you start the API servers.")))
 	case d.Left == defect.ForeignDatabase:
 		return look.Do(msg.Text("Look for the member's own database first. If there is none and no other member has quorum, move the foreign one out of member/snap and start etcd. It rebuilds the database from the log."))
+	case d.Voters == 1 && d.Left == defect.Database:
+		return look.Destroys(report.RestoresBackup, look.Do(msg.Text("Restore what coldplane rescue writes into a new directory, because this is the only member. Take a snapshot instead only if it is newer than the database.")))
 	case d.Voters == 1:
 		return look.Destroys(report.RestoresBackup, look.Do(msg.Text("Restore the newest good snapshot into a new directory, because this is the only member.")))
 	}

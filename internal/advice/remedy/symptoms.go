@@ -104,6 +104,8 @@ func forReason(p shell.Platform, d defect.Exit) steps {
 		return do(msg.Text("Compare the probe's path and port with what the process listens on. If they match, check for a slow disk."))
 	}
 	switch class := logs.ClassOf(d.Reason); {
+	case class == logs.ClassBlocked, d.Obstacle.Reason == reason.DataBlocked:
+		return ofObstacle(d.Obstacle)
 	case d.Reason == reason.FileUnreadable && d.Forbidden:
 		return do(msg.Text("Restore the file's owner, mode and SELinux label. Compare them with those on another node."))
 	case class == logs.ClassData:

@@ -166,8 +166,11 @@ func (c *CaseFile) failedToStartBefore(boot report.Event, in state.Period) bool 
 }
 
 // stoppedFor reports that an incident began with the orderly stop of the etcd that was then restored, or of an
-// API server ahead of it. Otherwise the restore was its repair.
+// API server ahead of it. Otherwise the restore was an attempt at repair.
 func (c *CaseFile) stoppedFor(restore report.Event, in state.Period) bool {
+	if slices.ContainsFunc(c.ComponentLanes(component.APIServer), func(l *state.Lane) bool { return l.NeverRanFrom(in.From, restore.Time) }) {
+		return false
+	}
 	stops := state.Around(in.From, state.Retry, state.Retry)
 	asked := func(x state.Process) bool { return stops.Has(x.Asked) }
 	if slices.ContainsFunc(c.ComponentLanes(component.APIServer), func(l *state.Lane) bool {

@@ -184,6 +184,17 @@ func (tl *Timeline) brokenByEdit(at time.Time) bool {
 	})
 }
 
+// NeverRanFrom reports a version of the pod that was first started between two times, and exited at every start.
+func (l *Lane) NeverRanFrom(from, to time.Time) bool {
+	for i, x := range l.Processes {
+		if x.Pod == "" || !(Period{from, to}).Has(x.From) || !l.loops(i) || i > 0 && l.Processes[i-1].Pod == x.Pod {
+			continue
+		}
+		return !slices.ContainsFunc(l.Processes[i:], func(later Process) bool { return later.Pod == x.Pod && !later.Brief() })
+	}
+	return false
+}
+
 // restarted reports that a component's trouble may be no more than the restart of something on its node.
 func (l *Lane) restarted(in Period) bool {
 	if l.Host == nil {

@@ -39,6 +39,12 @@ type (
 		MountPoint string
 		Inodes     bool
 	}
+	// FullWithData is a full disk on a node that has etcd's data or a backup of it.
+	FullWithData struct {
+		Disk   any    // a Full, a LowSpace or SomeDiskFull
+		Keep   string // the snapshots and directories that must survive the cleanup, as a list; may be ""
+		Damage string // the rule of a finding that etcd's data is damaged or gone, or ""
+	}
 	// Forbidden is a path whose owner or mode keeps a component out.
 	Forbidden struct {
 		Path string

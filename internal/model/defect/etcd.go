@@ -33,6 +33,8 @@ type (
 		Dir     string
 		Moved   string // another directory of the node with a member's data, or ""
 		Nested  bool   // Moved is inside Dir
+		Whole   bool   // etcd can start on Moved
+		Voters  int    // in Moved; 0 if not known
 		Started bool
 	}
 	// SQLiteLost is kine's database. It is damaged, unless the server has Started a new cluster in its place.
@@ -52,6 +54,7 @@ type (
 	UnusedData struct {
 		Dir, Used       string
 		Restored, Newer bool
+		LeftBehind      bool // it has newer objects, which may have been given up on purpose
 	}
 	// TwoLogs are write-ahead logs both in --wal-dir and in the data directory.
 	TwoLogs struct{ Used, Unused string }

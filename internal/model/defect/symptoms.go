@@ -1,6 +1,9 @@
 package defect
 
-import "coldplane/report"
+import (
+	"coldplane/internal/model/syserr"
+	"coldplane/report"
+)
 
 // Failures whose cause is known only by its kind, or not at all.
 type (
@@ -11,6 +14,8 @@ type (
 		Silent    bool // it logged no error
 		Forbidden bool // its error is "permission denied"
 		OnHost    bool // it is in no container
+		// Obstacle is what keeps etcd from using its data directory; zero if its error names none.
+		Obstacle syserr.Obstacle
 	}
 	// Over is a grave failure that has ended.
 	Over           struct{ Rule string }

@@ -42,6 +42,9 @@ type Account struct {
 	Spares []*Dir
 	// Stranded are the unused directories with data that the cluster has had, lacks now, and did not give up by a restore.
 	Stranded []*Dir
+	// Displaced is the sound directory with newer data whose place a restore has taken, as long as no
+	// API server has run on that restore; else nil. Going back to it loses nothing.
+	Displaced *Dir
 
 	clientURLs []string // that the node's etcd advertises
 }

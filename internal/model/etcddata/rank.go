@@ -46,6 +46,7 @@ func (a *Account) rank() {
 			d.Origin = Copy
 		}
 	}
+	a.Displaced = first(unused, a.displaced)
 	a.Contenders = slices.DeleteFunc(slices.Clone(a.Contenders), func(d *Dir) bool { return a.obsolete(d, used) })
 	empty := slices.ContainsFunc(a.Contenders, func(d *Dir) bool { return used.EmptyBeside(d.Content) })
 	for _, d := range a.Contenders {
@@ -56,6 +57,34 @@ func (a *Account) rank() {
 	if !empty {
 		a.Contenders = slices.Insert(a.Contenders, 0, used)
 	}
+}
+
+func (a *Account) displaced(d *Dir) bool {
+	if !d.GivenUp || d.Pending() || !d.Startable() {
+		return false
+	}
+	// An API server renews a Lease as soon as it starts.
+	last := a.Used.LastWrite()
+	neverServed := a.Used.Pending() || !last.IsZero() && !last.After(cmp.Or(d.LastWrite(), a.Used.RestoredAt))
+	return neverServed && (d.HasNewerObjects() || !d.ToUsed.Counted && d.Modified().After(last))
+}
+
+// HasNewerObjects reports an unused directory of the same cluster with changes that the one in use lacks.
+func (d *Dir) HasNewerObjects() bool {
+	return d.ToUsed.Objects > 0 && d.ToUsed.Relation != OtherCluster
+}
+
+// WorthKeeping returns the paths of the best snapshot, and of the unused directories with which the cluster might go on.
+func (a *Account) WorthKeeping() (paths []string) {
+	if len(a.Snapshots) > 0 {
+		paths = []string{slices.MinFunc(a.Snapshots, BestFirst).Path}
+	}
+	for _, d := range a.Dirs {
+		if d != a.Used && (d.HasNewerObjects() || d == a.Displaced || slices.Contains(a.Contenders, d)) {
+			paths = append(paths, d.Path)
+		}
+	}
+	return paths
 }
 
 func (a *Account) withoutObsolete(dirs []*Dir) (left []*Dir) {

@@ -148,9 +148,14 @@ func (c client) missingFile(n *Need, f file) *Cause {
 	lost := defect.FileLost{Path: onHost}
 	var text msg.Text
 	restored := f.stat != nil && !f.stat.Mode.IsDir()
+	obstacle := syserr.ObstacleIn(n.Failure.Text)
 	onHostOrAbsent := f.absent || f.Kind == staticpod.Host
 	seenNeeded := f.absent || n.Setting != nil || n.Failure.Starting()
 	switch created := f.HostType == corev1.HostPathFileOrCreate; {
+	case c.name == component.Etcd && obstacle.Stray() && f.stat != nil && f.stat.Mode.IsDir():
+		obstacle.InWay = onHost
+		return c.cause(n, obstacle.Reason, msg.Sentences(msg.Sprintf("etcd cannot write, because %s is a directory.", onHost), errorIs(n.Failure)),
+			defect.Exit{Of: c.name, Reason: obstacle.Reason, Obstacle: obstacle, OnHost: c.settings.Pod == nil})
 	case f.Kind == staticpod.None && f.stat != nil:
 		return c.cause(n, reason.FileUnreadable, msg.Sentences(msg.Sprintf("%s cannot open %s, because no volume mounts it into the pod.", c.who(), f.name), msg.Text("The file exists on the host."), setIn(n.Setting)),
 			defect.NotMounted{Path: f.name, Manifest: c.settings.Pod.File().Ref()})

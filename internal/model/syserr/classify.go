@@ -79,8 +79,8 @@ func Refine(stated report.Reason, text string) report.Reason {
 	switch stated {
 	case reason.FileUnreadable:
 		wins = k.Step == Space || k.Step == Writable
-	case reason.DataCorrupt: // a missing file is damage
-		wins = k.Step == Space || k.Step == Permission
+	case reason.DataCorrupt, reason.DataWriteFailed:
+		return cmp.Or(ObstacleIn(text).Reason, stated)
 	case reason.InvalidFlagValue:
 		wins = k.Step == Space || k.Reason == reason.FileUnreadable
 	case reason.Panic, reason.FatalError:
@@ -90,7 +90,7 @@ func Refine(stated report.Reason, text string) report.Reason {
 	case wins:
 		return k.Reason
 	case stated == reason.Panic && hasAny(text, storeDamage...):
-		return reason.DataCorrupt
+		return Refine(reason.DataCorrupt, text)
 	}
 	return stated
 }

@@ -132,6 +132,7 @@ func Of(r *report.Report, say *words.Words) *Brief {
 		b.Hints[i] = inWords(hint, say)
 	}
 	l.rest(b.Root != nil, quiet)
+	l.newerData()
 	l.deletions()
 	l.changes()
 	b.Sections, b.Coverage, b.Hidden = l.sections, coverage(r, say), len(r.Findings)-len(l.listed)

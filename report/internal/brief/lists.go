@@ -59,6 +59,20 @@ func (l *lister) rest(others, well bool) {
 	l.section(heading, bySeverity(l.r, ids), maxOthers)
 }
 
+// newerData names the unused etcd directories that have newer objects. That needs no action if the
+// restore was meant, but nobody should have to find it out from a missing object.
+func (l *lister) newerData() {
+	var ids []string
+	for _, f := range l.r.Findings {
+		if f.Reason == "NewerDataUnused" {
+			ids = append(ids, f.ID)
+		}
+	}
+	if len(l.r.Choices) == 0 { // the options name it
+		l.section(l.say.T("Data that etcd does not use"), ids, maxChanges)
+	}
+}
+
 // changes lists what users did to single objects, the newest first. These findings need no
 // action, but they may be what the reader is looking for.
 func (l *lister) changes() {

@@ -235,6 +235,7 @@
 "If that was a mistake, copy the data directory now.": "실수였다면 지금 데이터 디렉터리를 복사하십시오."
 "If that was a mistake, copy etcd's data directory now, and run coldplane undelete on the copy (steps: -o wide).": "실수였다면 지금 etcd 데이터 디렉터리를 복사하고, 복사본에 coldplane undelete를 실행하십시오(단계: -o wide)."
 "From the audit log": "감사 로그에서 확인된 내용"
+"Data that etcd does not use": "etcd가 사용하지 않는 데이터"
 "written by %s": "기록한 사용자: %s"
 "last changed by %s": "마지막 변경: %s"
 "Other findings": "기타 발견 사항"

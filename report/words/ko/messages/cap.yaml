@@ -325,6 +325,7 @@
 "etcd's default, the manifest sets none": "etcd 기본값, 매니페스트에 설정 없음"
 "manifest": "매니페스트"
 "environment variable in the manifest": "매니페스트의 환경 변수"
+"the running etcd": "실행 중인 etcd"
 "etcd's log": "etcd 로그"
 "kine's compaction keeps failing, so its table grows.": "kine의 컴팩션이 계속 실패해 테이블이 커지고 있습니다."
 "Run VACUUM. This needs free disk space of twice the data that remains.": "VACUUM을 실행하십시오. 남는 데이터의 두 배만큼 디스크 여유 공간이 필요합니다."

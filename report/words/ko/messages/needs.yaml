@@ -28,6 +28,7 @@
 "It is owned by user %d and has mode %s.": "소유자는 사용자 %d이고 권한은 %s입니다."
 "%s cannot write to %s, because its manifest mounts %s read-only.": "매니페스트가 %[3]s을(를) 읽기 전용으로 마운트해 %[1]s이(가) %[2]s에 쓰지 못합니다."
 "%s cannot write to %s, because its file system is read-only.": "파일 시스템이 읽기 전용이어서 %s이(가) %s에 쓰지 못합니다."
+"etcd cannot write, because %s is a directory.": "%s이(가) 디렉터리여서 etcd가 쓰지 못합니다."
 "%s cannot write to %s, because the file system %s is full.": "파일 시스템 %[3]s이(가) 가득 차 %[1]s이(가) %[2]s에 쓰지 못합니다."
 "%s cannot write to %s, because the file system %s has no free inodes.": "파일 시스템 %[3]s에 남은 inode가 없어 %[1]s이(가) %[2]s에 쓰지 못합니다."
 "The node is up, but %s gets \"%s\".": "노드는 켜져 있지만 %s에서 \"%s\" 오류가 발생합니다."

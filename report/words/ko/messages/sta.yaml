@@ -395,6 +395,7 @@
 "an address is not on this host": "주소가 이 호스트에 없습니다"
 "no space is left on the device": "디스크에 남은 공간이 없습니다"
 "etcd's data cannot be read": "etcd 데이터를 읽을 수 없습니다"
+"it cannot use its data directory": "데이터 디렉터리를 사용할 수 없습니다"
 "the raft log is shorter than what was acknowledged": "raft 로그가 확인된 것보다 짧습니다"
 "the member list and the flags disagree": "멤버 목록과 플래그가 다릅니다"
 "the binary is older than the data": "바이너리가 데이터보다 오래되었습니다"
