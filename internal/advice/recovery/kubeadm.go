@@ -275,7 +275,7 @@ func (e configEdit) options() (s string) {
 func (s kubeadmScript) storeConfig(a storeConfig) bool {
 	get := s.Kubectl() + " -n kube-system get configmap kubeadm-config -o "
 	stored := get + "jsonpath='{.data}'"
-	c := prints(stored, a.dataDir)
+	c := storedDataDir(get, a.dataDir)
 	switch last := len(a.flags) - 1; {
 	case len(a.names) > 0:
 		c.Expect = a.names[0]

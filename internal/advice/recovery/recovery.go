@@ -178,7 +178,7 @@ func (c *cluster) choose() *plan {
 func (c *cluster) advise(root *report.Finding) *plan {
 	defer func() { c.cause = root }()
 	r := c.report
-	p := c.unlessOutdated(root, c.lead(root))
+	p := c.unlessOutdated(root, c.withDisplacedData(root, c.lead(root)))
 	switch {
 	case p == nil:
 		return nil
