@@ -215,7 +215,7 @@ func (e *Engine) defect(what string, stack []byte) {
 // collection, so Options.AsOf counts only if no input has a collection time.
 func (e *Engine) AsOf(n *bundle.Node) AsOf {
 	if e.present != nil {
-		return e.present.AsOf(n)
+		return e.present.AsOf(e.presentNode(n))
 	}
 	if !e.opts.AsOf.IsZero() && !slices.ContainsFunc(e.set.All(), collected) {
 		return e.ReferenceTime(n)

@@ -1,6 +1,8 @@
 package analyze
 
 import (
+	"slices"
+
 	"coldplane/bundle"
 	"coldplane/report"
 )
@@ -26,9 +28,29 @@ func (f *Fact[T]) Unobserved() Assumption {
 
 // Suppose runs rules under assumptions. Every other fact is computed anew from them.
 func (c *Ctx) Suppose(rules []*Rule, assumptions ...Assumption) ([]report.Finding, []report.Result, error) {
+	return c.suppose(c.engine.set, rules, assumptions)
+}
+
+// SupposeEdits is Suppose on the files as some edits would leave them.
+func (c *Ctx) SupposeEdits(edits []bundle.Edit, rules []*Rule, assumptions ...Assumption) ([]report.Finding, []report.Result, error) {
+	return c.suppose(c.engine.set.Edited(edits), rules, assumptions)
+}
+
+// presentNode is the node of the evidence for one of a supposed state.
+func (e *Engine) presentNode(n *bundle.Node) *bundle.Node {
+	if i := slices.Index(e.set.Nodes, n); i >= 0 {
+		return e.present.set.Nodes[i]
+	}
+	if n == e.set.Shared {
+		return e.present.set.Shared
+	}
+	return n
+}
+
+func (c *Ctx) suppose(set *bundle.Set, rules []*Rule, assumptions []Assumption) ([]report.Finding, []report.Result, error) {
 	o := c.engine.opts
 	o.Target, o.Progress, o.Reading = "", nil, nil
-	e := New(c.engine.ctx, c.engine.set, o)
+	e := New(c.engine.ctx, set, o)
 	e.present, e.assumed = c.engine, map[string]Assumption{}
 	for _, a := range assumptions {
 		e.assumed[a.fact] = a
@@ -44,7 +66,7 @@ func (f *Fact[T]) compute(c *Ctx) (T, error) {
 	if !ok {
 		return f.Compute(c)
 	}
-	value, err := a.value(c.engine.present.Ctx(c.node))
+	value, err := a.value(c.engine.present.Ctx(c.engine.presentNode(c.node)))
 	typed, _ := value.(T) // zero for a nil interface
 	return typed, err
 }

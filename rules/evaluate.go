@@ -172,7 +172,7 @@ func (a *analysis) decide(explain cause.Explainer) {
 	for _, rule := range All() {
 		builtIn[rule.ID] = true
 	}
-	d := diagnosis.Diagnosis{Engine: e, Report: r, Platform: a.platform, Rules: a.options.Rules, Clusters: clustersOf(a.parts), Parts: a.parts,
+	d := diagnosis.Diagnosis{Engine: e, Report: r, Platform: a.platform, Rules: a.options.Rules, AllRules: All(), Clusters: clustersOf(a.parts), Parts: a.parts,
 		BuiltIn: func(rule string) bool { return builtIn[rule] }, Explain: explain}
 	waivers, now := withCurrentNames(a.options.Waivers, r.Inputs), e.ReferenceTime(nil).Time
 	d.Waiver = func(f report.Finding) (*report.Waiver, msg.Text) { return waiverFor(f, waivers, now) }

@@ -22,5 +22,5 @@ func RollBack(ctx context.Context, set *bundle.Set, o Options, file string) (*re
 	if len(a.parts) > 0 {
 		return nil, errors.New("the input is from more than one cluster")
 	}
-	return recovery.RollBack(a.engine, a.platform, a.report, file)
+	return recovery.RollBack(a.engine, a.platform, a.report, file, All())
 }

@@ -289,6 +289,14 @@ func (c *Component) written(minor int, version string, cfg *kubeadm.Config, h re
 	return patched
 }
 
+// Generated returns the pod that kubeadm of a minor version writes for a component on a node, which need not have that manifest.
+// It is nil for an external etcd. The error says why the pod lacks the node's patches.
+func Generated(m *staticpod.Dir, component string, minor int, cfg *kubeadm.Config) (*corev1.Pod, error) {
+	c := &Component{Name: component, Patched: patchdir.Of(m.Node).For(component)}
+	pod := c.written(minor, "", cfg, host(m.Node, m))
+	return pod, c.Unpatched
+}
+
 // Skip reports whether a change is asked about by a rule of its own, the data
 // directory (DIR102), or changes nothing: a default that is written out.
 func Skip(name string, c render.Change) bool {

@@ -49,7 +49,7 @@ func (d *Diagnosis) advise() {
 		}
 		r.Verdict.Do = root.Fix
 		if d.oneCluster() && d.BuiltIn(root.Rule) && !unreplayed { // a plan needs a cause that a built-in rule has checked
-			recovery.Plan(d.Engine, d.Platform, r, d.otherCauses(d.found))
+			recovery.Plan(d.Engine, d.Platform, r, d.otherCauses(d.found), d.AllRules)
 		}
 	}
 	if d.oneCluster() {

@@ -31,6 +31,7 @@ type Diagnosis struct {
 	Report   *report.Report  // with the rules' findings and results, the inventory and the timeline
 	Platform shell.Platform
 	Rules    []*analyze.Rule
+	AllRules []*analyze.Rule // the built-in ones. A plan is checked by them, whichever were selected.
 	BuiltIn  func(rule string) bool
 	Clusters map[string]string // by node; empty if there is one. Needs, functions and plans take one.
 	Parts    []facts.Part      // those clusters

@@ -27,7 +27,8 @@ func byTable(or *analyze.Fallback, severity func(p *analyze.Pass, left time.Dura
 		for _, n := range p.All() {
 			if now, ok := p.ExpiryTime(n); ok {
 				rows := unseen(p, n)
-				found = listed(p, n, slices.DeleteFunc(slices.Clone(rows), ofKubelet), now, severity) || found
+				ofKubeadm := slices.DeleteFunc(slices.Clone(rows), ofKubelet)
+				found = listedUnused(p, n, ofKubeadm, now, severity) || listed(p, n, ofKubeadm, now, severity) || found
 				for i, row := range rows {
 					if ofKubelet(row) {
 						listed(p, n, rows[i:i+1], now, severity)
@@ -50,9 +51,50 @@ func ofKubelet(r kubeadm.Expiry) bool {
 	return r.Name == "kubelet" || strings.HasPrefix(r.Name, "kubelet-")
 }
 
+// An unusedFile is one that only people and their tools read.
+type unusedFile struct {
+	path string
+	most report.Severity
+}
+
+// unusedFiles has them by their names in kubeadm's table.
+var unusedFiles = map[string]unusedFile{
+	"admin.conf":              {"/etc/kubernetes/admin.conf", report.High},
+	"super-admin.conf":        {"/etc/kubernetes/super-admin.conf", report.High},
+	"etcd-healthcheck-client": {"/etc/kubernetes/pki/etcd/healthcheck-client.crt", report.Medium},
+}
+
+// listedUnused reports each row as its file would be, if the table shows that the components' own certificates are sound.
+func listedUnused(p *analyze.Pass, n *bundle.Node, rows []kubeadm.Expiry, now time.Time, severity func(p *analyze.Pass, left time.Duration) report.Severity) bool {
+	due := slices.DeleteFunc(slices.Clone(rows), func(r kubeadm.Expiry) bool { return severity(p, r.NotAfter.Sub(now)) == "" })
+	isUsed := func(r kubeadm.Expiry) bool { return unusedFiles[r.Name].path == "" }
+	if slices.ContainsFunc(due, isUsed) || !slices.ContainsFunc(rows, isUsed) {
+		return false
+	}
+	for _, row := range due {
+		f, _ := findingOfRows(p, n, []kubeadm.Expiry{row}, now, severity)
+		file := unusedFiles[row.Name]
+		if f.Severity.AtLeast(file.most) {
+			f.Severity = file.most
+		}
+		f.Subject, f.Args = strings.TrimPrefix(strings.TrimPrefix(file.path, "/etc/kubernetes/"), "pki/"), report.Args{Path: file.path, Expires: row.NotAfter}
+		f.Defect = defect.Expiry{Path: file.path, Admin: row.Name == "admin.conf"}
+		p.Report(f)
+	}
+	return len(due) > 0
+}
+
 // listed makes one finding of the rows of a node that have a severity.
 func listed(p *analyze.Pass, n *bundle.Node, rows []kubeadm.Expiry, now time.Time, severity func(p *analyze.Pass, left time.Duration) report.Severity) bool {
-	f := analyze.Finding{Node: n, Subject: "certificates"}
+	f, ok := findingOfRows(p, n, rows, now, severity)
+	if ok {
+		p.Report(f)
+	}
+	return ok
+}
+
+func findingOfRows(p *analyze.Pass, n *bundle.Node, rows []kubeadm.Expiry, now time.Time, severity func(p *analyze.Pass, left time.Duration) report.Severity) (f analyze.Finding, ok bool) {
+	f = analyze.Finding{Node: n, Subject: "certificates"}
 	var names []string
 	var first time.Time
 	tool := "openssl"
@@ -69,7 +111,7 @@ func listed(p *analyze.Pass, n *bundle.Node, rows []kubeadm.Expiry, now time.Tim
 		}
 	}
 	if len(names) == 0 {
-		return false
+		return f, false
 	}
 	if ofKubelet(rows[0]) {
 		f.Subject, f.Defect = names[0], defect.Expiry{}
@@ -97,8 +139,7 @@ func listed(p *analyze.Pass, n *bundle.Node, rows []kubeadm.Expiry, now time.Tim
 	if _, dated := p.ReferenceTime(n); !dated && !strings.Contains(f.Evidence[0].Excerpt, "<invalid>") {
 		f.Text = msg.Sentences(f.Text, msg.Sprintf("The input has no time, so certificates were checked against today's date, %s. Set another with --as-of.", now.Format(time.DateOnly)))
 	}
-	p.Report(f)
-	return true
+	return f, true
 }
 
 // filesOf returns the certificates that a node came with, or nil.

@@ -14,6 +14,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
 	"coldplane/internal/evidence/masked"
+	"coldplane/internal/model/blame"
 	"coldplane/internal/model/change"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/config"
@@ -70,6 +71,9 @@ func reportValue(p *analyze.Pass, r flagvalue.Refusal, v *running.Version) {
 	f := analyze.Finding{Subject: r.Label(), Component: runsIn(p, r.Component), Severity: report.High, Reason: reason.InvalidFlagValue, Args: report.Args{Flag: r.Name},
 		Text:     msg.Sentences(msg.Sprintf("%s cannot start with %s.", r.Component, r.Text), r.Why),
 		Evidence: []analyze.Evidence{analyze.See(r.Ref, r.Text)}, Defect: defect.Misconfigured{At: r.Ref, Edit: msg.Sprintf("Correct %s.", "--"+r.Name)}}
+	if r.Text == "--"+r.Name+"="+r.Value { // and not a part of a list
+		f.Args.Change = blame.CorrectValue(p.Node(), staticpod.Flag{Name: r.Name, Value: r.Value, Ref: r.Ref})
+	}
 	if !r.Certain || v.Vendor {
 		f.Confidence = report.Probable
 	}

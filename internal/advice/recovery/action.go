@@ -27,6 +27,7 @@ type (
 	writeManifest struct {
 		node      *node
 		component report.ComponentName
+		pod       *rebuiltPod // nil if the input has only text of the node
 	}
 	// writeKubeletConfig writes the kubelet's configuration: the cluster's, or defaults
 	// while no API server can tell it.
@@ -56,6 +57,7 @@ type (
 	upgradeNode struct {
 		node    *node
 		version string
+		manual  *manualChanges
 	}
 	// ignoreWebhook lets requests pass when an admission webhook cannot be reached.
 	ignoreWebhook struct {
@@ -75,14 +77,17 @@ type configEdit struct {
 // Actions on credentials.
 type (
 	renew struct{ node *node }
+	// renewUnused renews files that no component reads, such as admin.conf.
+	renewUnused struct {
+		node  *node
+		files []string
+	}
 	// reissue replaces a certificate and its key, or a kubeconfig, whether the old one is valid,
 	// broken or missing.
 	reissue struct {
 		node  *node
 		file  string
 		names []string // to add
-		// expired says that the old file was sound, so that users may have copies of it.
-		expired bool
 	}
 	reissueKubelet struct{ node *node }
 	// bootstrapKubelet is reissueKubelet for a node without the CA's key.

@@ -23,6 +23,7 @@ import (
 	"coldplane/internal/model/defect"
 	"coldplane/internal/model/etcddata"
 	"coldplane/internal/model/excerpt"
+	"coldplane/internal/model/forecast"
 	"coldplane/internal/model/health"
 	"coldplane/internal/model/procedure"
 	"coldplane/internal/model/unreachable"
@@ -42,6 +43,10 @@ type cluster struct {
 	nodes   []*node             // those in the evidence first
 
 	unreachable []unreachable.Node
+	causes      []*report.Finding // that are independent of the headline
+
+	rules    []*analyze.Rule   // for forecasts
+	baseline *[]report.Finding // the forecast without edits; nil until one is needed
 }
 
 // A node is a machine of the control plane. Only its name is known when it is not in the evidence.
@@ -60,6 +65,8 @@ type node struct {
 	earlier procedure.PlanState // what an unfinished plan has done here
 	// edited are the flags that earlier steps of the plan have set, or as "" removed.
 	edited map[flagOf]string
+	// rewritten are the files that earlier steps have edited, while a plan is being written.
+	rewritten map[string]string
 	// endpoint is the client URL of an external member that only kubeadm-config names.
 	endpoint string
 }
@@ -82,9 +89,9 @@ func (n *node) noteEdits(of report.ComponentName, changes []report.Change) {
 	}
 }
 
-func gather(e *analyze.Engine, platform shell.Platform, r *report.Report) *cluster {
+func gather(e *analyze.Engine, platform shell.Platform, r *report.Report, rules []*analyze.Rule) *cluster {
 	c := &cluster{Platform: platform, engine: e, report: r, config: known(running.Config.Get(e.Ctx(nil))), objects: known(quorum.Nodes.Get(e.Ctx(nil)))}
-	c.unreachable = unreachable.Nodes(e)
+	c.unreachable, c.rules = unreachable.Nodes(e), forecast.Rules(rules)
 	for _, in := range e.Set().Nodes {
 		ctx := e.Ctx(in)
 		n := c.node(in.Name)
@@ -239,9 +246,12 @@ func (n *node) unitOf(c report.ComponentName) *health.Service {
 	return n.health.Of(c).Service
 }
 
+// podOrder has the static pods of the control plane in the order in which they need each other.
+var podOrder = []report.ComponentName{component.Etcd, component.APIServer, component.ControllerManager, component.Scheduler}
+
 // components are the static pods of the control plane that the node has a manifest for, etcd first.
 func (n *node) components() (out []report.ComponentName) {
-	for _, c := range []report.ComponentName{component.Etcd, component.APIServer, component.ControllerManager, component.Scheduler} {
+	for _, c := range podOrder {
 		if n.pod(c) != nil {
 			out = append(out, c)
 		}
@@ -300,8 +310,8 @@ func (n *node) peer() (p peer, ok bool) {
 
 // read returns a small file of the node, "" when it cannot be read.
 func (n *node) read(file string) string {
-	if n.files == nil {
-		return ""
+	if text, ok := n.rewritten[file]; ok || n.files == nil {
+		return text
 	}
 	f, err := n.files.Stat(file)
 	if err != nil {

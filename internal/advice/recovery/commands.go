@@ -19,7 +19,7 @@ type usage struct {
 }
 
 // launchers run the first of their arguments that is no option.
-var launchers = []string{"xargs", "env", "stop_containers"}
+var launchers = []string{"xargs", "env", "stop_containers", "without_probes"}
 
 // usageIn is usageOf the steps of a report.
 func usageIn(steps []report.Step) usage {

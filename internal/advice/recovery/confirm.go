@@ -149,7 +149,7 @@ func (c *cluster) healthPage(n *node) string {
 	if c.Rancher() { // their client port may serve only gRPC (k3s pkg/etcd/etcd.go, listenClientHTTPURLs and listenMetricsURLs)
 		return "http://localhost:2381/health"
 	}
-	page := shell.Quote(listens(n) + "/health")
+	page := shell.Quote(servesHTTP(n) + "/health")
 	onHost := func(flag string) string {
 		file := n.etcdSetting(flag)
 		if pod := n.pod(component.Etcd); pod != nil {

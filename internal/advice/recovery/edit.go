@@ -200,7 +200,7 @@ func (e *edit) address(i int, text string) string {
 
 // showable reports whether a line is as it is on the node, and holds no secret.
 func showable(line string) bool {
-	return !strings.Contains(line, redact.Marker) && !masked.MatchString(line) && scan.Redact(line) == line
+	return !strings.Contains(line, redact.Marker) && !overwrittenWord.MatchString(line) && scan.Redact(line) == line
 }
 
 var trailingComment = lazyregexp.New(`^(\s*[^\s#].*?)\s+#(.*)$`)
@@ -218,8 +218,8 @@ func uncommented(text string) (lines []string, commented map[int]bool) {
 	return lines, commented
 }
 
-// masked matches a word that the collector overwrote.
-var masked = lazyregexp.New(`\b[x1]*xx[x1]*\b`)
+// overwrittenWord matches a word that the collector overwrote.
+var overwrittenWord = lazyregexp.New(`\b[x1]*xx[x1]*\b`)
 
 var (
 	pattern     = strings.NewReplacer(`\`, `\\`, "|", "[|]", "[", `\[`, "*", `\*`, "^", `\^`, "$", `\$`).Replace

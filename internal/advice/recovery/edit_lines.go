@@ -27,7 +27,7 @@ func editTo(before, after string) (e *edit, ok bool) {
 			}
 		}
 	}
-	e = &edit{lines: a, commented: commented, deleted: map[int]bool{}}
+	e = &edit{lines: a, commented: commented, inserted: map[int][]string{}, deleted: map[int]bool{}}
 	for i, j := 0, 0; i < len(a) || j < len(b); i, j = i+1, j+1 {
 		from, added := i, []string(nil)
 		for (i < len(a) || j < len(b)) && (i == len(a) || j == len(b) || a[i] != b[j]) {
@@ -47,6 +47,7 @@ func editTo(before, after string) (e *edit, ok bool) {
 // hunk puts new lines in the place of lines[from:to]. sed leaves a line alone that has changed since it was collected.
 func (e *edit) hunk(from, to int, added []string) bool {
 	removed := e.lines[from:to]
+	e.inserted[to] = added
 	if slices.ContainsFunc(slices.Concat(removed, added), func(line string) bool { return !showable(line) }) {
 		return false
 	}

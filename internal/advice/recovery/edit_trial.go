@@ -139,7 +139,7 @@ func leaves(text string) (count map[string]int, ok bool) {
 	return count, true
 }
 
-// result is the text of the file after an edit of flags.
+// result is the text of the file after the edit.
 func (e *edit) result() string {
 	var out []string
 	for i, line := range e.lines {

@@ -59,8 +59,15 @@ func (s *script) etcdctl(member *node) (c client, ok bool) {
 }
 
 // listens is a client URL of a node's etcd, the loopback one if it has one.
-func listens(n *node) string {
-	urls, _ := endpoint.List(n.etcdSetting("listen-client-urls"))
+func listens(n *node) string { return localURL(n.etcdSetting("listen-client-urls")) }
+
+// servesHTTP is listens for pages such as /health. If they have URLs of their own, the client URLs serve only gRPC.
+func servesHTTP(n *node) string {
+	return localURL(cmp.Or(n.etcdSetting("listen-client-http-urls"), n.etcdSetting("listen-client-urls")))
+}
+
+func localURL(list string) string {
+	urls, _ := endpoint.List(list)
 	for _, u := range urls {
 		if u.Wildcard() { // Go listens on both families then
 			u.Host = "127.0.0.1"

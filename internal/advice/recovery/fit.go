@@ -1,6 +1,7 @@
 package recovery
 
 import (
+	"cmp"
 	"slices"
 
 	"coldplane/analyze/etcdstore"
@@ -8,6 +9,7 @@ import (
 	"coldplane/internal/model/defect"
 	"coldplane/internal/model/health"
 	"coldplane/internal/model/reason"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 
@@ -64,10 +66,14 @@ func (c *cluster) fit(p *plan) (steps []report.Step, obstacle *report.Finding) {
 	if f := c.endangered(p); f != nil {
 		return nil, f
 	}
-	for range 2 { // a repair may itself restart the kubelet
-		if f := c.unblock(p); f != nil {
-			return nil, f
-		}
+	if f := cmp.Or(c.clearWay(p), c.endangered(p)); f != nil { // a repair may restart etcd too
+		return nil, f
+	}
+	if p.alsoOn != nil {
+		p.title = msg.Sprintf("%s, and likewise on %s", p.title, msg.List(p.alsoOn, 0))
+	}
+	for _, title := range p.alsoDoes {
+		p.title = msg.Sprintf("%s. %s", p.title, title)
 	}
 	c.confirmFirst(p)
 	if c.Kubeadm {
@@ -83,23 +89,13 @@ var lasting = []report.Reason{reason.DataDirMismatch, reason.SeveralDataDirs, re
 
 // covers reports whether a finding is gone after a plan.
 func (c *cluster) covers(p *plan, f *report.Finding) bool {
-	if f == c.root() || slices.Contains(p.fixes, f) || p.rewritesLineOf(f) {
+	if f == c.root() || slices.Contains(p.fixes, f) {
 		return true
 	}
 	if slices.Contains(lasting, f.Reason) && !p.stops(c.where(f)) {
 		return false
 	}
 	return c.follows(f, c.root()) || slices.ContainsFunc(p.fixes, func(cause *report.Finding) bool { return c.follows(f, cause) })
-}
-
-// rewritesLineOf reports that a finding is about a refused line which the plan replaces.
-func (p *plan) rewritesLineOf(f *report.Finding) bool {
-	if len(f.Evidence) == 0 || f.Evidence[0].Line == 0 || !slices.Contains(refusedAtStart, f.Reason) {
-		return false
-	}
-	return slices.ContainsFunc(ofType[rewrite](p.actions), func(a rewrite) bool {
-		return a.node.name == f.Node && a.file == f.Args.Path && (a.edit == nil || a.edit.deleted[f.Evidence[0].Line-1])
-	})
 }
 
 // outlasting names the rule or alarm of a fault that keeps the API from working after a plan, or returns "".
@@ -156,10 +152,15 @@ func (p *plan) stops(n *node) bool { return slices.Contains(p.actions, action(st
 
 // restarts reports whether a plan starts a static pod of a node, and ends the container that it may have.
 func (p *plan) restarts(n *node, pod report.ComponentName) bool {
+	isPod := slices.Contains(podOrder, pod)
 	return slices.ContainsFunc(p.actions, func(a action) bool {
-		switch a := a.(type) {
+		switch a := unwrapped(a).(type) {
 		case editFile:
 			return a.node == n && a.component == pod
+		case writeManifest:
+			return a.node == n && a.component == pod
+		case moveAside:
+			return a.node == n && a.replaces() == pod
 		case rewrite:
 			return a.node == n && a.component == pod
 		case recreatePods:
@@ -167,13 +168,13 @@ func (p *plan) restarts(n *node, pod report.ComponentName) bool {
 		case restart:
 			return a.node == n && slices.Contains(a.components, pod)
 		case readdressFiles:
-			return a.node == n
+			return a.node == n && isPod
 		case upgradeNode:
-			return a.node == n
+			return a.node == n && isPod
 		case stop:
-			return a.node == n
+			return a.node == n && isPod
 		case stopClients:
-			return a.node == n
+			return a.node == n && isPod
 		}
 		return false
 	})

@@ -2,68 +2,73 @@ package recovery
 
 import (
 	"cmp"
-	"maps"
-	"reflect"
 	"slices"
-	"strings"
-	"sync"
 
-	"coldplane/analyze/staticpod"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/defect"
-	"coldplane/internal/model/health"
 	"coldplane/internal/model/reason"
+	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
 
-// A repair removes a fault that is in the way of another's plan.
-type repair struct {
-	blocks report.ComponentName // whose next start the fault prevents; "" if it fails the checks of any plan
-	before []action             // they wait for nothing
-	after  []action             // they need the API
-}
-
-// Actions of repairs.
-type (
-	swapOff struct{ node *node }
-	// ahead is an editFile, a writeKubeletConfig, a reissueKubelet or a restart, without waiting for its effect.
-	ahead struct{ action }
-)
-
-// repairOf returns the repair of a finding, or nil.
-func (c *cluster) repairOf(f *report.Finding) *repair {
+// repairOf returns the plan of a finding if that can be part of another's, and else nil.
+func (c *cluster) repairOf(f *report.Finding) *plan {
 	n := c.where(f)
 	if n == nil || f.Confidence == report.Possible {
 		return nil
 	}
-	clients := ahead{restart{n, []report.ComponentName{component.APIServer, component.ControllerManager, component.Scheduler}, kubeconfigs}}
-	switch change := startupChange(f); {
-	case !c.Kubeadm: // a server of k3s or RKE2 writes its manifests and renews its certificates when it starts
+	change := startupChange(f)
+	if !c.Kubeadm { // a server of k3s or RKE2 writes its manifests and renews its certificates when it starts
 		a := editFile{n, component.Server, []report.Change{change}}
-		if _, e := serverEdit(a); e != nil {
-			return &repair{blocks: component.Server, before: []action{ahead{a}}}
+		if _, e := serverEdit(a); e == nil {
+			return nil
 		}
-	case f.Reason == reason.SwapEnabled:
-		return &repair{blocks: component.Kubelet, before: []action{swapOff{n}}}
-	case change.Op != "":
-		if _, ok := edited(n, change.Path, change); ok {
-			return &repair{blocks: reader(n, f), before: []action{ahead{editFile{n, reader(n, f), []report.Change{change}}}}}
-		}
-	case f.Args.Path == kubeletConfigFile && n.pods.ControlPlane() && n.read(kubeletConfigFile) == "":
-		return &repair{component.Kubelet, []action{ahead{writeKubeletConfig{n, true}}}, []action{writeKubeletConfig{n, false}}}
-	case ofKubelet(f) && (f.Reason == reason.CertificateExpired || f.Reason == reason.KubeletCredentialBroken) && n.pods.ControlPlane() && c.signs(n, "ca"):
-		return &repair{component.Kubelet, []action{ahead{reissueKubelet{n}}}, []action{rotateKubelet{n}}}
-	case f.Reason == reason.CertificateExpired && c.renewable(f):
-		return &repair{before: []action{renew{n}, clients}}
-	case f.Reason == reason.StaleCredential && n.pods.ControlPlane():
-		return &repair{before: []action{clients}}
-	case f.Reason == reason.DuplicateManifest && n.pod(f.Component) != nil && n.pod(f.Component).File().Origin != f.Args.Path:
-		return &repair{blocks: f.Component, before: []action{moveAside{n, f.Args.Path}}}
-	case isParked(f):
-		return &repair{before: []action{placeManifests{node: n}}}
+		return &plan{actions: []action{ahead{a}}}
+	}
+	if isParked(f) { // whatever the data: the other plan decides on that
+		return &plan{title: msg.Text("Move the manifests back into the kubelet's directory"), actions: []action{placeManifests{node: n}}}
+	}
+	if own := n.pod(f.Component); f.Reason == reason.DuplicateManifest && own != nil && own.File().Origin != f.Args.Path {
+		return &plan{title: duplicateTitle(f), actions: []action{moveAside{n, f.Args.Path}}}
+	}
+	if p := c.localPlan(f); p != nil {
+		return p
+	}
+	if _, ok := edited(n, change.Path, change); change.Op != "" && ok {
+		return &plan{title: titleOf(change), actions: []action{editFile{n, reader(n, f), []report.Change{change}}}}
 	}
 	return nil
 }
+
+// localPlan is the first plan for a finding among those that leave etcd's data and members alone.
+func (c *cluster) localPlan(f *report.Finding) *plan {
+	defer func(cause *report.Finding) { c.cause = cause }(c.cause)
+	c.cause = f
+	if f.Reason == reason.ForceNewCluster || slices.Contains(misplaced, f.Reason) || slices.Contains(lostData, f.Reason) {
+		return nil
+	}
+	p := c.chooseAmong(slices.DeleteFunc(slices.Clone(planners), func(x planner) bool { return !slices.Contains(localPlans, x.name) }))
+	if p == nil || p.missing != nil || p.withheld || p.loses != "" || p.blanks != nil || !isLocal(p) {
+		return nil
+	}
+	if slices.Contains(expiry, f.Reason) || f.Reason == reason.StaleCredential { // etcd reads its certificates again by itself
+		for i, a := range p.actions {
+			if r, ok := a.(restart); ok {
+				r.components = slices.DeleteFunc(slices.Clone(r.components), func(name report.ComponentName) bool { return name == component.Etcd })
+				p.actions[i] = r
+			}
+		}
+	}
+	if config := (writeKubeletConfig{node: c.where(f)}); slices.Equal(p.actions[:1], []action{config}) { // the other plan may need the kubelet before the API
+		config.defaults = true
+		p.actions = slices.Insert(p.actions, 0, action(config))
+	}
+	return p
+}
+
+var localPlans = []string{"fix-flag", "fix-file", "fix-mount", "fix-probe", "fix-address", "bypass-proxy", "resume-process", "lift-limit", "use-local-image",
+	"fix-runtime", "align-cgroup-driver", "swap-off", "start-balancer", "restore-access", "restore-file", "align-key", "write-manifest", "kubelet-config",
+	"start-service", "restart", "renew-certificates", "kubelet-credentials", "reissue"}
 
 // startupChange is the edit without which the program of a finding does not start; zero if none is known.
 func startupChange(f *report.Finding) report.Change {
@@ -81,148 +86,63 @@ func startupChange(f *report.Finding) report.Change {
 var refusedAtStart = []report.Reason{reason.UnknownFlag, reason.InvalidFlagValue, reason.MissingFlag, reason.InvalidConfigFile, reason.FileUnreadable,
 	reason.SwapEnabled, reason.WrongArchitecture, reason.InvalidCertificate, reason.KeyMismatch, reason.ManifestInvalid}
 
-// unblock adds to a plan the repairs of what is in its way. It returns a fault that has none, and
-// for which the plan would stop something that works and would not start again; or nil.
-func (c *cluster) unblock(p *plan) *report.Finding {
-	var before, after []action
-	for _, stopped := range ofType[stop](p.actions) {
-		c.withParked(stopped.node)
-	}
-	given := *p // the loop adapts p
-	given.actions, given.etcdFlags = slices.Clone(p.actions), maps.Clone(p.etcdFlags)
-	draft := sync.OnceValue(func() []report.Step { return c.draft(&given) })
-	for _, f := range c.findings() {
-		n, r := c.where(f), c.repairOf(f)
-		if n == nil || !f.Severity.AtLeast(report.High) || f.Kind == report.Symptom || strings.HasPrefix(f.Rule, "UPG") || c.covers(p, f) && !isParked(f) {
-			continue
-		}
-		restarted := func(name report.ComponentName) bool {
-			if !c.Kubeadm {
-				return startsUnit(draft(), n, c.at(n).Unit(component.Server))
+// adapt returns a repair as a plan needs it, which may leave no action. It is nil if the two do not go together.
+func (c *cluster) adapt(p, repair *plan) *plan {
+	out := *repair
+	out.actions = nil
+	for _, a := range repair.actions {
+		switch x := a.(type) {
+		case moveAside:
+			if p.stops(x.node) { // that takes all manifests away, and brings back one of each
+				continue
 			}
-			return p.restarts(n, name) || name == component.Kubelet && startsUnit(draft(), n, "kubelet")
-		}
-		switch {
-		case r == nil:
-			atStake := n.is(f.Component, health.Up) || c.Rancher() && (n.is(component.Server, health.Up) || p.stops(n))
-			if slices.Contains(refusedAtStart, f.Reason) && restarted(f.Component) && atStake {
-				return f
+			if x.replaces() == component.Etcd && !sameData(x.node.data.Manifest, x.node.pod(component.Etcd)) {
+				return nil
 			}
-			continue
-		case r.blocks != "" && !restarted(r.blocks):
-			continue
-		}
-		for _, a := range r.before {
-			a, ok := c.adapt(p, a)
-			if !ok {
-				return f
+		case placeManifests:
+			written := slices.ContainsFunc(p.actions, func(o action) bool { w, ok := unwrapped(o).(writeManifest); return ok && w.node == x.node })
+			placed := slices.ContainsFunc(p.actions, func(o action) bool { w, ok := unwrapped(o).(placeManifests); return ok && w.node == x.node })
+			if written {
+				continue
 			}
-			before = appendOnce(before, a)
-		}
-		for _, a := range r.after {
-			after = appendOnce(after, a)
-		}
-		p.fixes = append(p.fixes, f)
-	}
-	// Files are repaired before anything reads them again.
-	slices.SortStableFunc(before, func(a, b action) int { return rank(startsPods(a)) - rank(startsPods(b)) })
-	for _, a := range slices.Backward(before) {
-		p.actions = slices.Insert(p.actions, p.placeFor(a), a)
-	}
-	p.actions = append(p.actions, after...)
-	return nil
-}
-
-func appendOnce(list []action, a action) []action {
-	if a == nil || slices.ContainsFunc(list, func(b action) bool { return reflect.DeepEqual(a, b) }) {
-		return list
-	}
-	return append(list, a)
-}
-
-func startsPods(a action) bool {
-	early, _ := a.(ahead)
-	return isType[restart](early.action) || isType[placeManifests](a) || isType[moveAside](a)
-}
-
-// placeFor is the index at which a repair goes into a plan. A kubelet that is down stays so until the plan
-// has taken the manifests away, or it would start etcd on the wrong data.
-func (p *plan) placeFor(a action) int {
-	if early, ok := a.(ahead); ok {
-		a = early.action
-	}
-	var n *node
-	switch a := a.(type) {
-	case renew: // etcd reads its certificates again by itself, and would serve the data that is given up
-		stopped := slices.Index(p.actions, action(stop(a))) + 1
-		if !slices.ContainsFunc(ofType[saveSnapshot](p.actions[:stopped]), func(s saveSnapshot) bool { return s.member == a.node }) {
-			return stopped
-		}
-	case swapOff:
-		n = a.node
-	case writeKubeletConfig:
-		n = a.node
-	case reissueKubelet:
-		n = a.node
-	case editFile:
-		if a.component == component.Server { // systemd keeps trying to start it
-			return slices.Index(p.actions, action(stop{a.node})) + 1
-		}
-		if a.component == component.Kubelet {
-			n = a.node
-		}
-	}
-	if n == nil || !n.is(component.Kubelet, health.Down, health.Failing) {
-		return 0
-	}
-	return slices.Index(p.actions, action(stop{n})) + 1
-}
-
-// adapt returns an action of a repair as a plan needs it: nil if the plan does the same. ok is false if the two do not go together.
-func (c *cluster) adapt(p *plan, a action) (_ action, ok bool) {
-	inner := a
-	if early, is := a.(ahead); is {
-		inner = early.action
-	}
-	switch x := inner.(type) {
-	case renew, reissueKubelet, writeKubeletConfig:
-		if slices.Contains(p.actions, inner) {
-			return nil, true
-		}
-	case restart:
-		if !slices.ContainsFunc(x.components, func(name report.ComponentName) bool { return !p.restarts(x.node, name) }) {
-			return nil, true
-		}
-	case moveAside:
-		if p.stops(x.node) {
-			return nil, true
-		}
-		return a, x.node.pods.Rival(staticpod.Etcd) == nil || sameData(x.node.data.Manifest, x.node.pod(component.Etcd))
-	case placeManifests:
-		if slices.ContainsFunc(ofType[writeManifest](p.actions), func(o writeManifest) bool { return o.node == x.node }) {
-			return nil, true
-		}
-		place, fits := c.returnable(x.node)
-		if p.stops(x.node) || len(place.components) == 0 || slices.ContainsFunc(ofType[placeManifests](p.actions), func(o placeManifests) bool { return o.node == x.node }) {
-			return nil, true
-		}
-		return place, fits && !place.dropsMembers()
-	case editFile:
-		if x.component == component.Etcd && p.stops(x.node) {
-			if p.etcdFlags == nil {
-				p.etcdFlags = map[*node][]report.Change{}
+			place, fits := c.returnable(x.node)
+			if placed || p.stops(x.node) || len(place.components) == 0 {
+				continue
 			}
-			p.etcdFlags[x.node] = append(p.etcdFlags[x.node], x.changes...)
-			return nil, true
+			if a = place; !fits || place.dropsMembers() {
+				return nil
+			}
+		case writeManifest:
+			if p.stops(x.node) { // the plan would not know the pod that it has to stop and start
+				return nil
+			}
+		case rewrite: // its lines are those of the file as it was collected
+			if slices.ContainsFunc(p.actions, func(o action) bool {
+				w, ok := unwrapped(o).(rewrite)
+				return ok && w.node == x.node && w.file == x.file
+			}) {
+				return nil
+			}
+			if x.component == component.Etcd && p.stops(x.node) {
+				return nil
+			}
 		}
-		if slices.Contains(p.files(), x.node.name+":"+x.changes[0].Path) {
-			return nil, p.mergeEdit(x)
-		}
+		out.actions = append(out.actions, a)
 	}
-	return a, true
+	return &out
 }
 
-// mergeEdit makes some changes part of the plan's own edit of that file, if it can.
+// joinOnRancher puts the edits of a server's configuration before a plan, or after it has stopped that server: systemd keeps trying to start it.
+func joinOnRancher(p *plan, own []action, repairs []*plan) {
+	p.actions = slices.Clone(own)
+	for _, r := range repairs {
+		if edit := unwrapped(r.actions[0]).(editFile); !p.mergeEdit(edit) {
+			p.actions = slices.Insert(p.actions, slices.Index(p.actions, action(stop{edit.node}))+1, r.actions[0])
+		}
+	}
+}
+
+// mergeEdit makes some changes part of the plan's own edit of that file, if it has one.
 func (p *plan) mergeEdit(more editFile) bool {
 	for i, a := range p.actions {
 		if own, ok := a.(editFile); ok && own.node == more.node && own.changes[0].Path == more.changes[0].Path {
@@ -232,17 +152,4 @@ func (p *plan) mergeEdit(more editFile) bool {
 		}
 	}
 	return false
-}
-
-// draft renders a plan without keeping the flags that it edits.
-func (c *cluster) draft(p *plan) []report.Step {
-	for _, n := range c.nodes {
-		defer func(before map[flagOf]string) { n.edited = before }(maps.Clone(n.edited))
-	}
-	return render(c, p)
-}
-
-// startsUnit goes by the commands, so that no action can be forgotten.
-func startsUnit(steps []report.Step, n *node, unit string) bool {
-	return slices.Contains(usageIn(slices.DeleteFunc(slices.Clone(steps), func(s report.Step) bool { return s.Node != n.name })).starts, unit)
 }

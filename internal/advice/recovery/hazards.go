@@ -63,10 +63,7 @@ func (s *script) needsGuards() bool {
 		return true
 	}
 	return slices.ContainsFunc(s.plan.actions, func(a action) bool {
-		if early, ok := a.(ahead); ok {
-			a = early.action
-		}
-		switch a := a.(type) {
+		switch a := unwrapped(a).(type) {
 		case stop, saveSnapshot, disarm, disarmCorrupt, upgradeNode, extractCA, publishCA, copyFiles, reviewDeletions:
 			return true
 		case editFile:

@@ -6,16 +6,10 @@ import (
 	"path"
 	"slices"
 	"strconv"
-	"strings"
 
-	"coldplane/analyze/releases"
 	"coldplane/analyze/staticpod"
-	"coldplane/internal/advice/runbook"
 	"coldplane/internal/advice/shell"
-	"coldplane/internal/advice/upgradeflags"
 	"coldplane/internal/model/component"
-	"coldplane/internal/model/health"
-	"coldplane/internal/model/patchdir"
 	"coldplane/internal/model/podfiles"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -29,8 +23,9 @@ func (s kubeadmScript) render(a action) bool {
 	case editFile:
 		return s.editFile(a)
 	case moveAside:
-		return s.add(a.node, msg.Sprintf("Move %s out of the manifest directory. The kubelet reads every file there, whatever its name.", path.Base(a.file)),
-			exists(s.work+"/"+path.Base(a.file)), s.mkdir(a.node), "mv --backup=numbered "+shell.Quote(a.file)+" "+s.work+"/", restartKubelet)
+		return s.moveAside(a)
+	case swapOff:
+		return s.swapOff(a.node)
 	case placeManifests:
 		return s.placeManifests(a)
 	case confirmFault:
@@ -44,14 +39,19 @@ func (s kubeadmScript) render(a action) bool {
 	case restart:
 		return s.restart(a)
 	case await:
-		return s.serves(a.node, a.component, msg.Sprintf("Wait until %s is healthy.", a.component))
+		return s.await(a, s.probe(a.node, a.component), msg.Sprintf("Wait until %s is healthy.", a.component))
+	case awaitAnswer:
+		return s.await(await{a.node, component.Etcd}, etcdAnswers, msg.Text("Wait until etcd answers."))
+	case ahead:
+		s.early = true
+		defer func() { s.early = false }()
+		return s.render(a.action)
 	case storeConfig:
 		return s.storeConfig(a)
 	case upgradeNode:
-		return s.serves(a.node, component.APIServer, msg.Sprintf("Upgrade the control plane of this node. Install kubeadm %s first, or the command fails.", a.version),
-			runbook.Guard(`test "$(kubeadm version -o short)" = `+shell.Quote(a.version), "install kubeadm "+a.version+" first"), s.mkdir(a.node), "cp -a "+shell.Quote(s.manifests(a.node))+" "+s.work+"/", "kubeadm upgrade node"+s.upgradeFlags(a.node, a.version))
+		return s.upgradeNode(a)
 	}
-	return s.renderNeeds(a) || s.renderCredentials(a) || s.renderEtcd(a) || s.renderRescue(a) || s.renderProcedures(a) || s.renderRepair(a) || s.renderHost(a) || s.renderAddress(a) || s.renderAddOns(a) || s.renderAPI(a)
+	return s.renderNeeds(a) || s.renderCredentials(a) || s.renderEtcd(a) || s.renderRescue(a) || s.renderProcedures(a) || s.renderHost(a) || s.renderAddress(a) || s.renderAddOns(a) || s.renderAPI(a)
 }
 
 // restartKubelet also makes it forget the back-off of crashing containers.
@@ -152,40 +152,19 @@ func port(s string) bool {
 	return err == nil && n > 0
 }
 
-func (s kubeadmScript) editFile(a editFile) bool {
-	n, file := a.node, a.changes[0].Path
-	e, ok := edited(n, file, a.changes...)
-	if !ok || len(e.script) == 0 {
+// await also asks for the values that early edits have set.
+func (s kubeadmScript) await(a await, c check, text msg.Text) bool {
+	if a.component != component.Etcd {
+		s.add(a.node, text, c)
+	} else if !s.ask(a.node, text, c) {
 		return false
 	}
-	reload, ok := s.reload(n, a.component, file)
-	if !ok {
-		return false
-	}
-	commands := append([]string{s.mkdir(n), s.keep(file), e.sed("-i", file)}, reload...)
-	text := msg.Sentences(msg.Sprintf("Edit %s. Then %s restarts.", file, a.component), a.lost())
-	n.noteEdits(a.component, a.changes)
-	c := s.probe(n, a.component)
-	if a.component == component.Etcd { // it is not healthy without quorum, or while an alarm is set
-		c = etcdAnswers
-	}
-	if len(reload) == 0 && n.is(a.component, health.Up, health.Failing) { // the old process answers until the kubelet replaces it
-		if c = c.SeenBy(c); e.shows != "" {
-			c.Command = "[[ $(" + arguments(a.component) + ") == *" + shell.Quote(strings.TrimLeft(e.shows, "-")) + "* ]] && " + c.Command
-		} else {
-			c.Command = lacks(arguments(a.component), strings.TrimLeft(e.drops, "-")) + " && " + c.Command
+	for _, effect := range s.on(a.node).awaited {
+		if effect.of == a.component && s.last().Node == a.node.name {
+			s.last().Check = s.last().Check.After(effect.condition)
 		}
 	}
-	if a.component == component.Etcd {
-		return s.ask(n, text, c, commands...) && s.show(n, file, e)
-	}
-	return s.add(n, text, c, commands...) && s.show(n, file, e)
-}
-
-// arguments prints the command lines of a component, and fails if it does not run.
-func arguments(c report.ComponentName) string {
-	const comm = 15 // bytes that Linux keeps of a program's name
-	return "ps -wwo args= -C " + string(c)[:min(len(c), comm)]
+	return true
 }
 
 // unit is the systemd unit of a component on a node, "" for a static pod.
@@ -212,6 +191,9 @@ func (s kubeadmScript) restart(a restart) bool {
 	}
 	names, commands := s.restarting(a)
 	text := msg.Sprintf("Restart %s.", msg.List(names, 0))
+	if s.early {
+		return len(names) == 0 || s.add(a.node, text, s.kubeletHealthy(a.node), commands...)
+	}
 	if a.node.pasted && s.Runtime == "" {
 		text = msg.Sentences(text, msg.Text("With Docker, use docker restart on their containers instead."))
 	}
@@ -238,123 +220,4 @@ func (s kubeadmScript) restarting(a restart) (names, commands []string) {
 		names, commands = append(names, pod.Name), append(commands, "crictl ps -q"+selector)
 	}
 	return names, stopContainers(commands...)
-}
-
-// configFile is the ClusterConfiguration for kubeadm's --config, which works without an API server.
-// write is the command that makes it, "" if an earlier step on the node has.
-func (s kubeadmScript) configFile(n *node, options string) (file string, write []string) {
-	file = s.kept("kubeadm.yaml")
-	if s.on(n).config && options == "" {
-		return file, nil
-	}
-	s.on(n).config = true
-	if n.pasted {
-		write = []string{hasCAKey}
-	}
-	return file, append(write, s.mkdir(n), "coldplane kubeadm-config /"+options+" --out "+file)
-}
-
-// options are the flags of coldplane kubeadm-config that make an edit.
-func (e configEdit) options() (s string) {
-	if e.dataDir != "" {
-		s += " --etcd-data-dir " + shell.Quote(e.dataDir)
-	}
-	for _, name := range e.names {
-		s += " --add-cert-san " + shell.Quote(name)
-	}
-	for _, c := range e.flags {
-		flag := string(e.component) + ":" + c.Flag
-		if c.Op != report.RemoveFlag {
-			flag += "=" + c.Value
-		}
-		s += " --" + string(c.Op) + "-arg " + shell.Quote(flag)
-	}
-	return s
-}
-
-func (s kubeadmScript) storeConfig(a storeConfig) bool {
-	get := s.Kubectl() + " -n kube-system get configmap kubeadm-config -o "
-	stored := get + "jsonpath='{.data}'"
-	c := storedDataDir(get, a.dataDir)
-	switch last := len(a.flags) - 1; {
-	case len(a.names) > 0:
-		c.Expect = a.names[0]
-	case last >= 0 && a.flags[last].Op != report.RemoveFlag:
-		c.Expect = a.flags[last].Value
-	case last >= 0:
-		c = prints("out=$("+stored+`) && [[ ! $out =~ [^[:alnum:]-]`+shell.Quote(a.flags[last].Flag)+`[^[:alnum:]-] ]] && echo removed`, "removed")
-	}
-	file, write := s.configFile(a.node, a.options())
-	before := s.kept("kubeadm-config.before.yaml") // an earlier step or plan may have saved it
-	text := msg.Text("Make the same change in the kubeadm-config ConfigMap, or the next upgrade undoes it.")
-	if a.dataDir != "" {
-		text = msg.Sprintf("Set etcd.local.dataDir to %s in the kubeadm-config ConfigMap, so that the next upgrade keeps it.", a.dataDir)
-	}
-	return s.add(a.node, text, c,
-		append(write, "{ test -s "+before+" || "+get+"yaml > "+before+"; }", "kubeadm init phase upload-config kubeadm --config "+file)...)
-}
-
-func (s kubeadmScript) writeManifest(a writeManifest) bool {
-	n := a.node
-	if s.manifests(n) != s.StaticPods { // kubeadm writes nowhere else
-		return false
-	}
-	phase := "control-plane " + strings.TrimPrefix(string(a.component), "kube-")
-	if a.component == staticpod.Etcd {
-		phase = "etcd local"
-	}
-	file, commands := s.configFile(n, "")
-	if old := n.pods.Broken(string(a.component)); old != nil {
-		commands = append(commands, s.keep(old.File.Origin))
-	} else if n.pasted { // kubeadm refuses to replace a file that it cannot parse
-		commands = append(commands, "mv --backup=numbered "+path.Join(s.StaticPods, string(a.component))+".yaml "+s.work+"/")
-	}
-	commands = append(commands, "kubeadm init phase "+phase+" --config "+file)
-	commands = append(commands, s.replacePod(n, a.component)...)
-	return s.serves(n, a.component, msg.Sprintf("Write the manifest of %s from kubeadm-config. Add back any manual changes that the old file had.", a.component), commands...)
-}
-
-const kubeletConfigFile = "/var/lib/kubelet/config.yaml"
-
-func (s kubeadmScript) writeKubeletConfig(a writeKubeletConfig) bool {
-	n := a.node
-	if a.defaults {
-		return s.serves(n, component.APIServer, msg.Text("Start the kubelet with kubeadm's default configuration, so that the API server comes back."), append(s.defaultKubeletConfig(n), restartKubelet)...)
-	}
-	return s.add(n, msg.Text("Write the kubelet's configuration from the kubelet-config ConfigMap and restart the kubelet."), s.kubeletHealthy(n),
-		"touch "+kubeletConfigFile, "kubeadm upgrade node phase kubelet-config"+s.upgradeFlags(n, ""), restartKubelet)
-}
-
-// defaultKubeletConfig also writes the kubelet's other files from kubeadm, where they are lost.
-func (s kubeadmScript) defaultKubeletConfig(n *node) []string {
-	_, commands := s.configFile(n, "")
-	var given []string
-	for _, patch := range patchdir.Of(n.files).Files {
-		given = append(given, patch.Origin)
-	}
-	root, phase := s.staged("kubelet-start", given)
-	target := `"` + path.Dir(kubeletConfigFile) + `/${f##*/}"`
-	install := "for f in " + root + path.Dir(kubeletConfigFile) + "/*; do test -s " + target + ` || install -D -m 644 "$f" ` + target + "; done"
-	s.require(n, runbook.Guard("test ! -s "+kubeletConfigFile, "a file has changed: collect again"))
-	return slices.Concat(commands, phase, []string{install})
-}
-
-// upgradeFlags are those of kubeadm upgrade on a node. Without a version they are for a phase, which makes no preflight checks.
-func (s kubeadmScript) upgradeFlags(n *node, version string) string {
-	if n.files == nil {
-		return ""
-	}
-	v, _ := releases.Parse(version)
-	return upgradeflags.Of(s.engine.Ctx(n.files)).For(v.Minor)
-}
-
-// staged runs a phase of kubeadm init with a new directory as its root, so that it neither
-// sees nor changes the node's files, apart from copies of those that it is given.
-func (s kubeadmScript) staged(phase string, given []string) (root string, commands []string) {
-	root = s.work + "/" + strings.ReplaceAll(phase, " ", "-")
-	commands = []string{"install -D -t " + root + " " + s.kept("kubeadm.yaml")}
-	if len(given) > 0 {
-		commands = append(commands, "cp --parents "+quoted(given)+" "+root)
-	}
-	return root, append(commands, "kubeadm init phase "+phase+" --rootfs "+root+" --config /kubeadm.yaml")
 }

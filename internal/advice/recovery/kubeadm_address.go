@@ -18,8 +18,15 @@ func (m move) pattern() string { return `\b` + regexp.QuoteMeta(m.from) + `\b` }
 // address is the new one, for use in double quotes.
 func (m move) address() string { return cmp.Or(m.to, newAddress.Value()) }
 
-// expression has sed replace the address.
-func (m move) expression() string { return `"s/` + m.pattern() + "/" + m.address() + `/g"` }
+// expression has sed replace the address, except where it is part of a name: the runtime holds an image under
+// its name, and a token is valid only for its issuer and audience.
+func (m move) expression() string {
+	replace := "s/" + m.pattern() + "/" + m.address() + "/g"
+	if m.inNames {
+		replace += `;s/\(\(image\w*\|issuer[-a-z]*\|audiences\)[:=]\W*\(https:..\)\?\)` + m.address() + `\b/\1` + m.from + "/g"
+	}
+	return `"` + replace + `"`
+}
 
 // keepingSAN are the options with which sed also keeps the old address in a list, for clients that still use it.
 func (m move) keepingSAN() string { return "-e '/^ *- " + m.pattern() + "$/p' -e " + m.expression() }
@@ -44,9 +51,18 @@ func (s kubeadmScript) renderAddress(a action) bool {
 		if n.noteEdits(component.APIServer, nil); n.flag(component.APIServer, "advertise-address", "") == m.from {
 			n.edited[flagOf{component.APIServer, "advertise-address"}] = m.to
 		}
+		for _, file := range placed(n) {
+			if m.to != "" && !m.inNames {
+				s.place(n, file, regexp.MustCompile(m.pattern()).ReplaceAllString(n.read(file), m.to))
+			}
+		}
 		_, restart := s.restarting(restart{n, s.podsOf(n), kubeconfigs})
 		edit := s.replaceIn(m, shell.Quote(s.manifests(n))+"/*.yaml /var/lib/kubelet/{config.yaml,kubeadm-flags.env} /etc/{default,sysconfig}/kubelet "+dialers)
-		return s.ask(n, msg.Text("Replace the address in the manifests, the kubeconfigs and the kubelet's flags, and restart the control plane."), etcdHealthy, slices.Insert(restart, 1, edit...)...)
+		text := msg.Text("Replace the address in the manifests, the kubeconfigs and the kubelet's flags, and restart the control plane.")
+		if m.inNames {
+			text = msg.Sentences(text, msg.Text("The names of images and token issuers keep the old address, so that the images need no pull and tokens stay valid."))
+		}
+		return s.ask(n, text, etcdHealthy, slices.Insert(restart, 1, edit...)...)
 	case readdressMember:
 		m := move(a)
 		return s.ask(a.node, msg.Text("Give etcd's member its new peer URL."), prints(`etcdctl member list | cut -d, -f4 | grep -F "//`+m.address()+`:"`, "://").Until(soon, "the member list"),
@@ -65,13 +81,14 @@ func (s kubeadmScript) readdressCertificates(m move) bool {
 	if m.node.pasted { // older releases have another etcdctl
 		s.needCommand(m.node, "kubeadm certs")
 	}
-	config, commands := s.saveCredentials(m.node, configEdit{names: []string{m.from}}.options())
-	commands = append(commands, "sed -i "+m.keepingSAN()+" "+config)
-	for _, file := range []string{"apiserver.crt", "etcd/server.crt", "etcd/peer.crt"} {
-		commands = append(commands, s.issueCertificate(pkiDir+file)...)
+	var commands []string
+	var installed check
+	text := msg.Text("Back up the credentials, and issue the certificates of the API server and etcd for the new address.")
+	for _, file := range []string{servingCertificate, pkiDir + "etcd/server.crt", pkiDir + "etcd/peer.crt"} {
+		issue, announced, done := s.issue(reissue{m.node, file, []string{m.from}}, "sed -i "+m.keepingSAN()+" "+s.kept("kubeadm.yaml"))
+		commands, text, installed = append(commands, issue...), msg.Sentences(text, announced), done
 	}
-	return s.add(m.node, msg.Text("Back up the credentials, and issue the certificates of the API server and etcd for the new address."),
-		prints("find "+pkiDir+"etcd/peer.crt -newer "+config, "peer.crt"), commands...)
+	return s.add(m.node, text, installed, commands...)
 }
 
 func (s kubeadmScript) readdressConfigMaps(m move) bool {

@@ -13,7 +13,6 @@ import (
 	"coldplane/internal/advice/shell"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/etcddata"
-	"coldplane/internal/text/lazyregexp"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
 )
@@ -104,17 +103,6 @@ func moveTo(n *node, dir string) (changes []report.Change, ok bool) {
 	}
 	return nil, false
 }
-
-// storedDataDir checks that kubeadm-config, which a command prints, has a data directory. YAML may have quoted,
-// escaped and folded a name that is not plain, so only its letters, digits and slashes are compared.
-func storedDataDir(get, dir string) check {
-	if plain.MatchString(dir) {
-		return prints(get+"jsonpath='{.data}'", dir)
-	}
-	return prints(get+"jsonpath='{.data.ClusterConfiguration}' | LC_ALL=C tr -cd 'A-Za-z0-9/'", "dataDir"+unusual.ReplaceAllString(dir, ""))
-}
-
-var unusual = lazyregexp.New(`[^A-Za-z0-9/]`)
 
 func set(flag, value string) report.Change {
 	return report.Change{Op: report.SetFlag, Flag: flag, Value: value}

@@ -11,7 +11,6 @@ import (
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/defect"
 	"coldplane/internal/text/msg"
-	"coldplane/report"
 )
 
 func (s kubeadmScript) renderNeeds(a action) bool {
@@ -22,27 +21,34 @@ func (s kubeadmScript) renderNeeds(a action) bool {
 		file, deep := shell.Quote(a.path), map[bool]string{true: "-R "}[a.recursive]
 		user, _, _ := strings.Cut(a.owner, ":")
 		return s.add(a.node, msg.Sprintf("Give %s back its owner and mode. The first command prints those that it has now.", a.path),
-			prints("find -H "+file+" -maxdepth 0 -user "+shell.Quote(user), a.path),
+			prints("find -H "+file+" -maxdepth 0 -user "+shell.Quote(user)+" -perm -u+rw", a.path),
 			"ls -ldnL "+file, "chown "+deep+shell.Quote(a.owner)+" "+file, "chmod "+deep+a.mode+" "+file)
 	case resumeProcess:
 		pid := strconv.Itoa(a.pid)
-		return s.serves(a.node, a.component, msg.Sprintf("Resume %s. Check first that it was not stopped on purpose, such as by a debugger.", component.Called(a.component)),
-			runbook.Guard("grep '^State:.T' /proc/"+pid+"/status", "that process is not stopped: collect again"), "kill -CONT "+pid)
+		text := msg.Sprintf("Resume %s. Check first that it was not stopped on purpose, such as by a debugger.", component.Called(a.component))
+		commands := []string{runbook.Guard("grep '^State:.T' /proc/"+pid+"/status", "that process is not stopped: collect again"), "kill -CONT " + pid}
+		if s.early {
+			return s.add(a.node, text, holds([]string{lacks("cat /proc/"+pid+"/status", "(stopped)")}, "resumed"), commands...)
+		}
+		return s.serves(a.node, a.component, text, commands...)
 	case recreatePods:
 		suffix := s.podSuffix(a.node)
 		if suffix != "" {
 			suffix += "$"
 		}
+		old := s.numbered("sandboxes")
 		pods := "crictl pods -q --namespace '^kube-system$' --name " + shell.Quote("^("+strings.Join(strs(a.components), "|")+")-"+suffix)
 		return s.add(a.node, msg.Sprintf("Remove the pod sandboxes of %s, which keep the old setting. The kubelet creates them again.", msg.List(strs(a.components), 0)),
-			s.probe(a.node, component.Runtime), "ids=$("+pods+")", `{ echo "$ids" | xargs -r crictl --timeout 1m rmp --force || true; }`)
+			holds([]string{"ids=$(" + pods + ")", "test -e " + old, `! grep -qxFf ` + old + ` <<<"$ids"`}, "removed").Until(2*soon, "the sandboxes to go").SeenBy(s.probe(a.node, component.Runtime)),
+			s.mkdir(a.node), pods+" > "+old, "{ xargs -r crictl --timeout 1m rmp --force < "+old+" || true; }")
 	case derivePublicKey:
 		draft := s.kept("derived.pub")
-		return s.add(a.node, msg.Sprintf("Derive the public key from %s and add it to %s.", a.private, path.Base(a.public)), exists(a.public),
+		return s.add(a.node, msg.Sprintf("Derive the public key from %s and add it to %s.", a.private, path.Base(a.public)),
+			holds([]string{`key=$(sed -n 3p ` + draft + `)`, `test -n "$key"`, `grep -qF -e "$key" ` + shell.Quote(a.public)}, "added"),
 			s.mkdir(a.node), "openssl pkey -pubout -in "+shell.Quote(a.private)+" -out "+draft, s.clear(a.node, a.public), "cat "+draft+" >> "+shell.Quote(a.public))
 	case extractCA:
 		draft, file := s.kept("extracted-ca.crt"), pkiDir+"ca.crt"
-		return s.add(a.node, msg.Text("Take the CA certificate from admin.conf, check that it signed the API server's certificate, and put it back."), exists(file),
+		return s.add(a.node, msg.Text("Take the CA certificate from admin.conf, check that it signed the API server's certificate, and put it back."), sameContent(draft, file),
 			s.mkdir(a.node), s.Kubectl()+" config view --raw --minify -o jsonpath='{..certificate-authority-data}' | base64 -d > "+draft,
 			"openssl verify -no_check_time -CAfile "+draft+" "+pkiDir+"apiserver.crt", s.clear(a.node, file), "install -m 644 "+draft+" "+file)
 	case copyFiles:
@@ -71,45 +77,6 @@ func (s kubeadmScript) clear(n *node, file string) string {
 	return ""
 }
 
-func (s kubeadmScript) rewrite(a rewrite) bool {
-	n := a.node
-	commands, c := []string{s.mkdir(n), "mv --backup=numbered " + shell.Quote(a.file) + " " + s.work + "/"}, s.probe(n, a.component)
-	if a.edit != nil {
-		commands = append(commands[:1], s.keep(a.file), a.edit.sed("-i", a.file))
-	}
-	if a.component == component.Etcd { // it is not healthy without quorum
-		c = etcdAnswers
-	}
-	reload, ok := s.reload(n, a.component, a.file)
-	if commands = append(commands, reload...); !ok {
-		return false
-	}
-	if len(reload) == 0 { // the old container answers until the kubelet replaces it
-		old := s.kept(string(a.component) + ".container")
-		commands, c = slices.Insert(commands, 1, "note_containers "+old+" "+string(a.component)), c.SeenBy(c)
-		c.Command = s.listContainers(a.component) + " | grep -vxFf " + old + " && " + c.Command
-	}
-	if a.component == component.Etcd {
-		ok = s.ask(n, a.text, c, commands...)
-	} else {
-		ok = s.add(n, a.text, c, commands...)
-	}
-	return ok && (a.edit == nil || s.show(n, a.file, a.edit))
-}
-
-// reload are the commands that make a component read one of its files again. Without any, the kubelet replaces its pod.
-func (s kubeadmScript) reload(n *node, c report.ComponentName, file string) (commands []string, ok bool) {
-	switch unit := s.unit(n, c); {
-	case path.Dir(file) == s.manifests(n):
-		return s.replacePod(n, c), true
-	case unit != "" && c == component.Etcd: // its start waits for quorum
-		return []string{"systemctl daemon-reload", "systemctl restart --no-block " + unit}, true
-	case unit != "":
-		return []string{"systemctl daemon-reload", "systemctl restart " + unit}, true
-	}
-	return stopContainers(s.listContainers(c)), n.pod(c) != nil
-}
-
 func (s kubeadmScript) copyFiles(a copyFiles) bool {
 	if shell.Object(a.from.name) != a.from.name || slices.ContainsFunc(a.files, func(f string) bool { return shell.Quote(f) != f }) { // scp gives the path to a second shell
 		return false
@@ -126,23 +93,29 @@ func (s kubeadmScript) copyFiles(a copyFiles) bool {
 	last := a.files[len(a.files)-1]
 	s.add(a.node, msg.Sprintf("Fetch %s from %s. If root cannot log in there, copy by other means into %s, and go on.", msg.List(a.files, 0), a.from.name, s.work+"/copied"),
 		exists(drafts+"/"+path.Base(last)), fetch...)
-	return s.add(a.node, msg.Text("Put the copy in place."), exists(last), install...)
+	return s.add(a.node, msg.Text("Put the copy in place."), sameContent(drafts+"/"+path.Base(last), last), install...)
 }
 
 func (s kubeadmScript) createBinding(a createBinding) bool {
 	b, kubectl := defect.KubeadmBindings[a.name], s.Kubectl()
+	grant := " --clusterrole=" + b.Role + " --group=" + b.Group
 	var commands []string
-	if _, err := a.node.files.Stat(superAdmin); a.name == defect.AdminsBinding && err == nil {
+	switch {
+	case a.name == defect.KubeletClientBinding:
+		grant = " --clusterrole=system:kubelet-api-admin --user=" + kubeletClientUser
+	case a.name == defect.AdminsBinding && a.node.has(superAdmin):
 		kubectl = "kubectl --kubeconfig " + superAdmin
-	} else if a.name == defect.AdminsBinding {
-		var config string
-		config, commands = s.configFile(a.node, "")
-		commands = append(commands, "kubeadm init phase kubeconfig super-admin --config "+config+" --kubeconfig-dir "+s.kept("new"))
-		kubectl = "kubectl --kubeconfig " + s.kept("new") + "/super-admin.conf"
+	case a.name == defect.AdminsBinding:
+		g := phase(issuedFiles[superAdmin].phase, s.certificatesDir()+"ca.crt", s.certificatesDir()+"ca.key")
+		_, commands = s.configFile(a.node, "")
+		commands, kubectl = append(commands, s.draft(g)...), "kubectl --kubeconfig "+s.rootOf(g)+superAdmin
 	}
 	server := ownServer(a.node) // kube-vip cannot hold the endpoint's address without the binding
-	return s.add(a.node, msg.Sprintf("Create the ClusterRoleBinding %s as kubeadm does.", a.name), prints(s.Kubectl()+server+" get clusterrolebinding "+a.name, a.name).Until(soon, "the binding"),
-		append(commands, kubectl+server+" create clusterrolebinding "+a.name+" --clusterrole="+b.Role+" --group="+b.Group)...)
+	text, create := msg.Sprintf("Create the ClusterRoleBinding %s as kubeadm does.", a.name), kubectl+server+" create clusterrolebinding "+a.name+grant
+	if slices.Contains(s.bindings, a.name) { // the input may not show that it exists
+		text, create = msg.Sentences(text, msg.Text("The new certificate has no rights without it.")), create+" --dry-run=client -o yaml | "+kubectl+server+" apply -f -"
+	}
+	return s.add(a.node, text, prints(s.Kubectl()+server+" get clusterrolebinding "+a.name, a.name).Until(soon, "the binding"), append(commands, create)...)
 }
 
 const superAdmin = kubeDir + "super-admin.conf"

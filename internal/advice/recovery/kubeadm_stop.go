@@ -70,6 +70,9 @@ func (s kubeadmScript) park(n *node) (commands, stopped []string) {
 	commands, s.on(n).parked = []string{s.mkdir(n)}, true
 	if files := placed(n); len(files) > 0 {
 		commands = append(commands, "mv --backup=numbered "+braced(files)+" "+s.work+"/")
+		for _, file := range files {
+			s.remove(n, file)
+		}
 	}
 	all := n.components()
 	if len(all) == 0 {
@@ -135,7 +138,8 @@ func (s kubeadmScript) launchEtcd(n *node, e *edit) (commands []string) {
 	if n.service == nil {
 		source = s.parkedAt(n, component.Etcd)
 	}
-	if len(e.script) > 0 {
+	if s.place(n, s.etcdTarget(n), n.read(n.etcdFile())); len(e.script) > 0 {
+		s.placeEdited(n, s.etcdTarget(n), e)
 		commands = []string{e.sed("", source) + " > " + s.kept("etcd.new")}
 		source = path.Join(s.work, "etcd.new")
 	}
@@ -153,6 +157,10 @@ func (s kubeadmScript) isStopped(n *node, c report.ComponentName) bool {
 func (s kubeadmScript) resume(n *node) bool {
 	var back, probes []string
 	for _, c := range n.components() {
+		if c != component.Etcd {
+			file := n.pod(c).File()
+			s.place(n, path.Join(s.manifests(n), file.Name()), n.read(file.Origin))
+		}
 		if c != component.Etcd && s.isStopped(n, c) {
 			back, probes = append(back, s.parkedAt(n, c)), append(probes, s.probe(n, c).Command+" >/dev/null")
 		}

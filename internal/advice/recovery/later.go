@@ -6,7 +6,6 @@ import (
 
 	"coldplane/internal/advice/caution"
 	"coldplane/internal/advice/look"
-	"coldplane/internal/advice/runbook"
 	"coldplane/internal/model/component"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -43,7 +42,7 @@ func (c *cluster) planOthers(first *plan, others []*report.Finding) {
 		if len(f.Fix) > 0 && (f.Fix[0] == caution.FixedByPlan || f.Fix[0] == caution.AfterPlan) {
 			continue
 		}
-		c.cause = f
+		c.cause, c.causes = f, nil // the first plan has joined those that it could
 		p := c.choose()
 		if p == nil || p.missing != nil || p.withheld || p.loses != "" || slices.ContainsFunc(p.actions, changesEtcd) ||
 			slices.ContainsFunc(p.files(), func(file string) bool { return slices.Contains(touched, file) }) {
@@ -79,11 +78,14 @@ func (c *cluster) planOthers(first *plan, others []*report.Finding) {
 		r.Recovery, r.Verdict.Do = &before[0], before[0].Steps
 	}
 	all := r.Recoveries()
-	for _, x := range all[:max(0, len(all)-1)] {
-		if last := &x.Steps[len(x.Steps)-1]; last.Expect == works {
-			*last = look.With(msg.Text("Check whether the control plane works again. The other fault may prevent that, so go on with the next plan in any case."), *last)
-			runbook.Shorten(last, 2*soon)
+	for _, x := range all[:max(0, len(all)-1)] { // the last plan checks the result, which a later one may have to bring about
+		if last := len(x.Steps) - 1; last > 0 && x.Steps[last].Expect == works {
+			x.Steps = x.Steps[:last]
+			r.Find(x.Finding).Fix = x.Steps
 		}
+	}
+	if r.Recovery != nil {
+		r.Verdict.Do = r.Recovery.Steps
 	}
 	if len(all) > 0 && unplanned != nil {
 		steps := all[len(all)-1].Steps
@@ -100,7 +102,7 @@ func sameStep(a, b report.Step) bool {
 // files are those that a plan edits, each with its node.
 func (p *plan) files() (out []string) {
 	for _, a := range p.actions {
-		switch a := a.(type) {
+		switch a := unwrapped(a).(type) {
 		case editFile:
 			out = append(out, a.node.name+":"+a.changes[0].Path)
 		case rewrite:

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"coldplane/analyze/host"
+	"coldplane/analyze/kubelet"
 	"coldplane/analyze/vip"
 	"coldplane/internal/advice/runbook"
 	"coldplane/internal/advice/shell"
@@ -23,6 +24,7 @@ import (
 type move struct {
 	node     *node
 	from, to string
+	inNames  bool // the name of an image or an issuer may have the old one
 }
 
 // Actions of a move, in their order.
@@ -43,6 +45,11 @@ func (c *cluster) moveOf(f *report.Finding) (m move, back string, ok bool) {
 	old, err := netip.ParseAddr(name)
 	if m.node, m.from = c.where(f), name; err != nil || m.node == nil || !old.IsGlobalUnicast() || !c.Kubeadm {
 		return m, "", false
+	}
+	inName := regexp.MustCompile(`(?:image\w*|issuer[-a-z]*|audiences)[:=]\W*(?:https://)?` + m.pattern())
+	m.inNames = m.node.pasted || inName.MatchString(m.node.read(kubelet.FlagsEnvPath)) || c.config != nil && inName.MatchString("image:"+c.config.ImageRepository)
+	for _, file := range placed(m.node) {
+		m.inNames = m.inNames || inName.MatchString(m.node.read(file))
 	}
 	var near, all []string
 	linkDown := false // the old address may come back with it
@@ -122,7 +129,7 @@ func moveAddress(c *cluster, root *report.Finding) *plan {
 		p.blanks = []runbook.Blank{newAddress}
 	}
 	for _, n := range c.filter(func(n *node) bool { return n != m.node && n.files != nil }) {
-		p.actions = append(p.actions, readdressClient{n, m.from, m.to})
+		p.actions = append(p.actions, readdressClient{node: n, from: m.from, to: m.to})
 	}
 	return p
 }

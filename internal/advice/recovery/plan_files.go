@@ -10,8 +10,6 @@ import (
 	"coldplane/analyze/endpoint"
 	"coldplane/analyze/kubeadm"
 	"coldplane/analyze/releases"
-	"coldplane/analyze/running"
-	"coldplane/analyze/staticpod"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/health"
 	"coldplane/internal/model/reason"
@@ -175,9 +173,12 @@ func (c *cluster) storedFlags(of report.ComponentName, changes []report.Change) 
 	return out
 }
 
+func duplicateTitle(f *report.Finding) msg.Text {
+	return msg.Sprintf("Move %s out of the manifest directory", path.Base(f.Args.Path))
+}
+
 func removeDuplicate(c *cluster, root *report.Finding) *plan {
-	p := &plan{title: msg.Sprintf("Move %s out of the manifest directory", path.Base(root.Args.Path))}
-	var waits []action
+	p := &plan{title: duplicateTitle(root)}
 	for _, f := range c.findings(reason.DuplicateManifest) {
 		n := c.where(f)
 		if n == nil {
@@ -190,51 +191,14 @@ func removeDuplicate(c *cluster, root *report.Finding) *plan {
 			// The copy of etcd's manifest may name the data that is in use.
 			name := report.ComponentName(e.Pod.Component())
 			if own := n.pod(name); own != nil && own != e.Pod && (name != component.Etcd || sameData(own, e.Pod) || sameData(own, n.data.Manifest) && n.data.Settled()) {
-				p.actions, p.fixes, waits = append(p.actions, moveAside{n, f.Args.Path}), append(p.fixes, f), append(waits, await{n, name})
+				p.actions, p.fixes = append(p.actions, moveAside{n, f.Args.Path}), append(p.fixes, f)
 			}
-		}
-	}
-	if p.actions = append(p.actions, slices.Compact(waits)...); !slices.Contains(p.fixes, root) {
-		return nil
-	}
-	return p
-}
-
-func writeManifests(c *cluster, root *report.Finding) *plan {
-	n := c.where(root)
-	if n != nil && n.pasted && root.Component != component.Etcd && slices.Contains(staticpod.Components(), string(root.Component)) && n.cannotParse() {
-		return &plan{title: msg.Sprintf("Write the manifest of %s again", root.Component), actions: []action{writeManifest{n, root.Component}},
-			note: msg.Sprintf("If you can, correct the line that the error names in %s.yaml instead. That keeps your manual changes.", root.Component)}
-	}
-	if n == nil || c.config == nil || root.Kind != report.Fault {
-		return nil
-	}
-	if v := c.version(n); v != c.config.KubernetesVersion && (v != "" || c.config.Source == "file") { // it may be older than the cluster
-		return nil
-	}
-	p := &plan{title: msg.Sprintf("Write the manifest of %s again", root.Component)}
-	for _, name := range []report.ComponentName{component.Etcd, component.APIServer, component.ControllerManager, component.Scheduler} {
-		for _, f := range c.findings(reason.ManifestInvalid) {
-			if f.Component != name || c.where(f) != n || n.pod(name) != nil || slices.Contains(p.actions, action(writeManifest{n, name})) {
-				continue
-			}
-			if name == component.Etcd && !n.onlyDataIsStored() {
-				return nil
-			}
-			p.actions, p.fixes = append(p.actions, writeManifest{n, name}), append(p.fixes, f)
 		}
 	}
 	if !slices.Contains(p.fixes, root) {
 		return nil
 	}
 	return p
-}
-
-// onlyDataIsStored reports whether the directory in kubeadm-config is the only one with which the cluster
-// might go on. On an empty or an old one, etcd would start another cluster.
-func (n *node) onlyDataIsStored() bool {
-	all := n.data.Contenders
-	return len(all) == 1 && all[0].Member() && all[0] == n.data.At(n.data.Kubeadm)
 }
 
 // version is the Kubernetes version of a node's control plane, "" when no image names one.
@@ -299,25 +263,4 @@ func disableWebhook(c *cluster, root *report.Finding) *plan {
 		}
 	}
 	return c.thenWake(p)
-}
-
-// finishUpgrade brings the other nodes to the version that kubeadm upgrade apply has stored.
-func finishUpgrade(c *cluster, _ *report.Finding) *plan {
-	if c.config == nil {
-		return nil
-	}
-	target, _ := running.Target(c.config.KubernetesVersion)
-	behind := c.filter(func(n *node) bool {
-		v, ok := releases.Parse(c.version(n))
-		return ok && v.Less(target) && target.Minor-v.Minor <= 1
-	})
-	via := c.healthyMember(nil)
-	if len(behind) == 0 || via == nil {
-		return nil
-	}
-	p := &plan{title: msg.Sprintf("Finish the upgrade to %s on %s", c.config.KubernetesVersion, names(behind)), actions: []action{saveSnapshot{via, true}}}
-	for _, n := range behind {
-		p.actions = append(p.actions, upgradeNode{n, c.config.KubernetesVersion})
-	}
-	return p
 }

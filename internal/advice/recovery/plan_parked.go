@@ -118,9 +118,13 @@ func (s kubeadmScript) placeManifests(a placeManifests) bool {
 		to = path.Join(s.manifests(a.node), string(c)+".yaml")
 		s.require(a.node, runbook.Guard("test -O "+shell.Quote(from)+" && test ! -e "+shell.Quote(to), "a file has changed: collect again"))
 		files, moves = append(files, from), append(moves, "mv -nT "+shell.Quote(from)+" "+shell.Quote(to))
+		s.place(a.node, to, a.node.read(from))
+	}
+	if !s.early {
+		moves = append(moves, restartKubelet)
 	}
 	return s.add(a.node, msg.Sprintf("Move %s back into the kubelet's directory. Check first that nobody is still working on this node.", msg.List(files, 0)),
-		exists(to), append(moves, restartKubelet)...)
+		exists(to), moves...)
 }
 
 // releaseKubelet restarts a kubelet that waits for the API before it starts etcd. A new one knows of no mirror pod.

@@ -59,7 +59,7 @@ func renewCertificates(c *cluster, root *report.Finding) *plan {
 	if c.Rancher() {
 		return renewOnRancher(c, root)
 	}
-	if n := c.where(root); n != nil && n.pasted {
+	if n := c.where(root); n != nil && n.pasted && (root.Args.Path == "" || loadedByComponent(root) || !c.renewable(root)) {
 		return renewPasted(c, n, root)
 	}
 	if !c.renewable(root) && !ofKubelet(root) {
@@ -82,7 +82,17 @@ func renewCertificates(c *cluster, root *report.Finding) *plan {
 		return nil
 	}
 	if !slices.ContainsFunc(p.fixes, loadedByComponent) { // such as admin.conf alone, which is no reason to restart etcd
-		return reissueFilesOf(c, root, p.fixes)
+		for _, n := range c.filter(func(n *node) bool { return due[n] }) {
+			var files []string
+			for _, f := range p.fixes {
+				if file := issuedName(f.Args.Path); c.where(f) == n && !slices.Contains(files, file) {
+					files = append(files, file)
+				}
+			}
+			p.renewUnused(n, files)
+		}
+		p.title = msg.Sprintf("Renew %s on %s", strings.TrimPrefix(issuedName(root.Args.Path), kubeDir), names(c.filter(func(n *node) bool { return due[n] })))
+		return p
 	}
 	// Certificates that were issued together expire together, also on nodes that were not collected.
 	nodes := slices.DeleteFunc(c.controlPlanes(), func(n *node) bool { return !due[n] && n.files != nil })
@@ -110,12 +120,20 @@ func renewCertificates(c *cluster, root *report.Finding) *plan {
 	return p
 }
 
+// renewUnused renews files that no component reads. Another static pod, such as kube-vip, may read them.
+func (p *plan) renewUnused(n *node, files []string) {
+	p.actions = append(p.actions, renewUnused{n, files})
+	if len(podfiles.Users(n.pods, files...)) > 0 {
+		p.actions = append(p.actions, restart{n, nil, files})
+	}
+}
+
 // podsOf are the static pods of a node, or those that kubeadm writes if it was not collected.
 func (c *cluster) podsOf(n *node) []report.ComponentName {
 	if own := n.components(); len(own) > 0 {
 		return own
 	}
-	return []report.ComponentName{component.Etcd, component.APIServer, component.ControllerManager, component.Scheduler}
+	return slices.Clone(podOrder)
 }
 
 // reissueFiles replaces the broken certificates and kubeconfigs that kubeadm issues.
@@ -123,13 +141,9 @@ func reissueFiles(c *cluster, root *report.Finding) *plan {
 	if n := c.where(root); n != nil && n.pasted {
 		return addPastedSAN(c, n, root)
 	}
-	return reissueFilesOf(c, root, c.findings(badFile...))
-}
-
-func reissueFilesOf(c *cluster, root *report.Finding, findings []*report.Finding) *plan {
 	p := &plan{}
 	var files []reissue
-	for _, f := range findings {
+	for _, f := range c.findings(badFile...) {
 		n, file := c.where(f), issuedName(f.Args.Path)
 		if d, _ := f.Defect.(defect.MissingSANs); d.OldService { // the other Services have old addresses too
 			return nil
@@ -146,7 +160,7 @@ func reissueFilesOf(c *cluster, root *report.Finding, findings []*report.Finding
 		}
 		i := slices.IndexFunc(files, func(r reissue) bool { return r.node == n && r.file == file })
 		if i < 0 {
-			i, files = len(files), append(files, reissue{node: n, file: file, expired: slices.Contains(expiry, f.Reason)})
+			i, files = len(files), append(files, reissue{node: n, file: file})
 		}
 		if name := f.Args.Address; f.Reason == reason.CertificateNameMismatch && !c.certifies(n, name) {
 			if x.user != component.APIServer || name == "" {

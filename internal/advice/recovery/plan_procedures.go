@@ -134,8 +134,8 @@ func (s kubeadmScript) renderProcedures(a action) bool {
 			s.mkdir(a.node), get+"yaml > "+s.kept("cluster-info.yaml"), "ca="+ca,
 			`sed "s|certificate-authority-data: .*|certificate-authority-data: $ca|" `+s.kept("cluster-info.yaml")+" | "+s.Kubectl()+" replace -f -")
 	case setHostname:
-		return s.add(a.node, msg.Sprintf("Set the host name back to %s and restart the kubelet. Check that cloud-init or DHCP does not change it again.", a.name), s.kubeletHealthy(a.node),
-			s.mkdir(a.node), s.keep("/etc/hostname"), "echo "+a.name+" > /etc/hostname", "hostname "+a.name, restartKubelet)
+		return s.add(a.node, msg.Sprintf("Set the host name back to %s and restart the kubelet. Check that cloud-init or DHCP does not change it again.", a.name),
+			s.kubeletHealthy(a.node).After(`test "$(uname -n)" = `+a.name), s.mkdir(a.node), s.keep("/etc/hostname"), "echo "+a.name+" > /etc/hostname", "hostname "+a.name, restartKubelet)
 	case mountData:
 		dir := shell.Quote(a.disk.Target)
 		mount := "mount " + dir

@@ -33,7 +33,7 @@ var programs = map[string]msg.Text{
 func (s *script) frame() bool {
 	checks, told := &script{}, map[string]bool{}
 	for _, n := range s.nodesInUse() {
-		u, ok := usageOf(runbook.Code(slices.DeleteFunc(slices.Clone(s.steps), func(x runbook.Step) bool { return x.Node != n.name })))
+		u, ok := usageOf(s.codeOn(n))
 		if !ok {
 			return false
 		}
@@ -54,6 +54,11 @@ func (s *script) frame() bool {
 	}
 	s.steps = append(checks.steps, s.steps...)
 	return true
+}
+
+// codeOn is all that the steps of a node run.
+func (s *script) codeOn(n *node) string {
+	return runbook.Code(slices.DeleteFunc(slices.Clone(s.steps), func(x runbook.Step) bool { return x.Node != n.name }))
 }
 
 // nodesInUse are those of the steps, in the order of their first.
@@ -81,6 +86,9 @@ func (s *script) preflight(n *node, u usage) (commands []string) {
 	}
 	if names := u.programs(); len(names) > 0 {
 		commands = append(commands, "hash "+strings.Join(names, " "))
+	}
+	if slices.Contains(u.calls, "kubeadm") {
+		commands = append(commands, s.sameKubeadm(n)...)
 	}
 	if socket := s.runtimeSocket(n); socket != "" && slices.Contains(u.calls, "crictl") {
 		commands = append(commands, "export CONTAINER_RUNTIME_ENDPOINT="+shell.Quote(socket))

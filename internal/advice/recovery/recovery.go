@@ -5,7 +5,8 @@
 // (kubeadm*.go, rancher.go). Where the evidence does not allow a safe plan, or a distribution
 // cannot render an action, there is none, and the finding's own steps say what to look at.
 //
-// Package runbook makes the forms in which the steps are shown. fit.go checks each plan against the rest of the report.
+// Package runbook makes the forms in which the steps are shown. fit*.go check each plan against the rest of the report
+// and against the nodes as it would leave them (forecast.go), and join it with the repairs that it needs (join.go).
 // Every plan for kubeadm begins with preconditions (preflight.go) and ends with a check of the result (outcome.go).
 // Each is run by a scenario in lab/scenarios.
 package recovery
@@ -16,6 +17,7 @@ import (
 
 	"coldplane/analyze"
 	"coldplane/internal/advice/caution"
+	"coldplane/internal/advice/look"
 	"coldplane/internal/advice/manager"
 	"coldplane/internal/advice/runbook"
 	"coldplane/internal/advice/shell"
@@ -44,8 +46,15 @@ type plan struct {
 	// These come from fitting it to the report.
 	etcdFlags map[*node][]report.Change // without which an etcd that it stops would not start again
 	stalledBy string                    // what keeps the API down after it
+	alsoOn    []string                  // further nodes on which it repairs the same fault
+	alsoDoes  []msg.Text                // the titles of the plans that it has joined
+	warnings  msg.Text                  // about risks that it brings
+	refusal   msg.Text                  // why there is no plan, if that is no other finding
 	withheld  bool                      // another finding makes it unsafe, or it has too many alternatives
 }
+
+// refused is the answer of a planner whose plan would do harm.
+func refused(why msg.Text) *plan { return &plan{withheld: true, refusal: why} }
 
 // A planner makes the plan of a name for a root cause, or returns nil.
 type planner struct {
@@ -135,12 +144,14 @@ var planners = []planner{
 
 // Plan gives a report whose verdict names a root cause its recovery plan, if there is one, and
 // further plans for the other causes. The findings that a plan covers then point to it, so that no advice contradicts it.
-func Plan(e *analyze.Engine, platform shell.Platform, r *report.Report, others []*report.Finding) {
+// rules are the built-in ones, which judge the nodes as a plan would leave them.
+func Plan(e *analyze.Engine, platform shell.Platform, r *report.Report, others []*report.Finding, rules []*analyze.Rule) {
 	root := r.HeadlineFinding()
 	if root == nil || root.EndedAt != nil || !root.Severity.AtLeast(report.Medium) {
 		return
 	}
-	c := gather(e, platform, r)
+	c := gather(e, platform, r, rules)
+	c.causes = others
 	p := c.advise(root)
 	c.checkMachinesFirst(root, p)
 	c.planOthers(p, others)
@@ -152,10 +163,18 @@ func (c *cluster) choose() *plan {
 	if root.Reason == reason.RecoveryUnfinished {
 		return c.goOn()
 	}
-	empty, _ := root.Defect.(defect.DataDirEmpty)
 	if _, inSQLite := root.Defect.(defect.SQLiteLost); inSQLite || c.leftOthers(root) {
 		return nil
 	}
+	if p := c.chooseAmong(planners); p != nil {
+		return p
+	}
+	return c.needsFiles(root)
+}
+
+func (c *cluster) chooseAmong(planners []planner) *plan {
+	root := c.root()
+	empty, _ := root.Defect.(defect.DataDirEmpty)
 	for _, planner := range planners {
 		if empty.Nested && planner.name != "replace-member" { // a backup may be older than that data
 			continue
@@ -171,7 +190,7 @@ func (c *cluster) choose() *plan {
 			return p
 		}
 	}
-	return c.needsFiles(root)
+	return nil
 }
 
 // advise applies the first plan and returns it, or nil.
@@ -184,6 +203,9 @@ func (c *cluster) advise(root *report.Finding) *plan {
 		return nil
 	case p.missing != nil:
 		c.askFor(p.missing, root)
+		return p
+	case p.refusal != "":
+		c.refuse(p.refusal, root)
 		return p
 	case p.withheld, r.Verdict.Claim == report.ClaimNotFound && slices.ContainsFunc(p.actions, changesEtcd):
 		return p
@@ -227,12 +249,24 @@ func (c *cluster) recovery(p *plan, fixes *report.Finding, steps []report.Step) 
 
 // waitFor puts the steps of a finding that makes the plan unsafe in the place of the root cause's.
 func (c *cluster) waitFor(obstacle, root *report.Finding) {
+	if c.report.Find(obstacle.ID) != obstacle { // only the forecast has it
+		c.refuse(msg.Sprintf("The usual repair would cause another fault (%s): %s", obstacle.Rule, msg.Plain(obstacle.Message)), root)
+		return
+	}
 	why := msg.Sprintf("Fix %s first, because a restart is not safe until then.", obstacle.Rule)
 	root.Fix = slices.Concat(obstacle.Fix, []report.Step{{Text: "Collect and analyze again to get the plan for the root cause."}})
 	if obstacle.Reason != reason.DataOutsideHostPath && obstacle != root { // its first step says so
 		root.Fix = slices.Insert(root.Fix, 0, report.Step{Text: c.engine.Render(why)})
 	}
 	c.report.Verdict.Do, c.report.Verdict.DoNot = root.Fix, nil
+}
+
+// refuse says before the root cause's own steps why there is no plan.
+func (c *cluster) refuse(why msg.Text, root *report.Finding) {
+	step := look.Do(msg.Sentences(msg.Text("Repair this by hand, because no plan is safe."), why))
+	step.Text = c.engine.Render(step.Message)
+	root.Fix = slices.Concat([]report.Step{step}, root.Fix)
+	c.report.Verdict.Do = root.Fix
 }
 
 // adopt makes a plan the advice of the report.
@@ -248,8 +282,8 @@ func (c *cluster) adopt(root *report.Finding, p *plan) {
 			f.Fix = []report.Step{caution.FixedByPlan}
 		case c.follows(f, root), changesEtcd && f.Severity.AtLeast(report.Medium) && (f.Component == component.Etcd || f.Component == component.EtcdCluster),
 			f.Reason == reason.ManifestDrift && slices.ContainsFunc(p.actions, func(a action) bool {
-				e, isFlag := a.(editFile)
-				w, isField := a.(rewrite)
+				e, isFlag := unwrapped(a).(editFile)
+				w, isField := unwrapped(a).(rewrite)
 				return isFlag && e.node.name == f.Node && e.component == f.Component || isField && w.node.name == f.Node && w.component == f.Component
 			}):
 			f.Fix = []report.Step{caution.AfterPlan}

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"coldplane/bundle"
 	"coldplane/internal/advice/look"
 	"coldplane/internal/advice/runbook"
 	"coldplane/internal/advice/shell"
@@ -33,19 +34,26 @@ type script struct {
 	has   map[*node]*session
 
 	harmless bool // atOnce has written it
+	early    bool // the action that is being written is ahead
+
+	edits    []bundle.Edit                // of the nodes' files, in their order
+	replaced map[int]report.ComponentName // the pod that the kubelet replaces, by the index of the step
+	bindings []string                     // that new certificates need
 }
 
 // A session is the state of one node's shell.
 type session struct {
-	work     bool   // the directory exists
-	etcdctl  string // the function as it is defined
-	snapshot bool   // a snapshot was saved in the directory
-	config   bool   // kubeadm's configuration was written there
-	saved    bool   // the credentials were copied there
+	work     bool    // the directory exists
+	etcdctl  string  // the function as it is defined
+	snapshot bool    // a snapshot was saved in the directory
+	config   *string // the options with which kubeadm's configuration was last written there
+	saved    bool    // the credentials were copied there
 
 	parked    bool   // its manifests were taken out
 	hold      string // the drop-in that keeps its etcd or server from starting
 	apiServer bool   // it runs again, ahead of the controllers
+
+	awaited []pendingEffect
 
 	// These go into its preflight check.
 	reads      []string // files that the evidence lists and does not hold
@@ -85,15 +93,15 @@ func (c *cluster) newStamp() planfiles.Stamp {
 
 // render returns the steps of all actions, or none.
 func render(c *cluster, p *plan) []report.Step {
-	s := newScript(c)
-	if s.plan = p; !s.write() {
+	s, ok := c.write(p)
+	if !ok || !s.harmless && !s.frame() {
 		return nil
 	}
 	steps := (&runbook.Plan{Work: s.work, Nodes: s.describeNodes(), Steps: s.steps, Blanks: p.blanks, Outline: s.needsGuards(), Harmless: s.harmless, Untested: c.Rancher()}).Render()
 	if c.Rancher() && len(steps) > 0 {
 		c.addNote(&steps[0], msg.Sprintf("This plan follows the documentation and source code of %s. The coldplane project has not run it.", c.Title))
 	}
-	note := p.note
+	note := msg.Sentences(p.note, p.warnings)
 	if slices.ContainsFunc(ofType[renew](p.actions), func(a renew) bool { return a.node.pasted && !c.ran(a.node, alphaCerts) }) {
 		note = msg.Sentences(note, msg.Text("Before Kubernetes 1.20, write kubeadm alpha certs and kubeadm alpha kubeconfig."))
 	}
@@ -119,14 +127,24 @@ func (c *cluster) addNote(step *report.Step, note msg.Text) {
 	step.Brief.Note = c.engine.Render(note)
 }
 
-// write turns the plan's actions into steps, and reports whether it could.
-func (s *script) write() bool {
+// write turns a plan's actions into steps, and reports whether it could.
+func (c *cluster) write(p *plan) (s *script, ok bool) {
+	s = newScript(c)
+	s.plan = p
+	ok = s.writeActions()
+	for _, n := range c.nodes {
+		n.rewritten = nil
+	}
+	return s, ok
+}
+
+func (s *script) writeActions() bool {
 	p, actions := s.plan, s.plan.actions
 	switch {
 	case !guarded(actions):
 		return false
 	case s.Rancher():
-		return writeForRancher(s, actions) && s.frame()
+		return writeForRancher(s, actions)
 	case !s.Kubeadm:
 		return false
 	}
@@ -143,9 +161,13 @@ func (s *script) write() bool {
 		return false
 	}
 	if p.stalledBy == "" && s.mayHaveQuorum() {
+		for _, name := range s.bindings {
+			d.createBinding(createBinding{cmp.Or(s.admin(), s.nodesInUse()[0]), name})
+		}
 		s.verify(actions)
 	}
-	return s.frame()
+	s.proveRestarts()
+	return true
 }
 
 func (s *script) on(n *node) *session {

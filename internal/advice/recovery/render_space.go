@@ -122,9 +122,14 @@ func (s *script) defragment(a defragment) bool {
 	if a.quota == 0 { // etcd tells its quota from 3.6 on, and a full database is about as large
 		commands = append(commands, "mkdir -p -m 700 "+s.work, "{ test -s "+s.kept("quota")+` || field 'DBSize\(Quota\)\?' | sort -n | tail -n 1 > `+s.kept("quota")+"; }")
 	}
-	return s.ask(a.member, msg.Sprintf("Compact the history and defragment the member on %s. Current objects stay. It does not respond until this is done. "+
-		"If the check fails, etcd is still nearly full: collect and analyze again.", a.member.name), s.headroom(a.quota),
-		append(commands, "compact", "etcdctl --command-timeout=10m defrag")...)
+	text, defrag := msg.Sprintf("Compact the history and defragment the member on %s. Current objects stay. It does not respond until this is done. "+
+		"If the check fails, etcd is still nearly full: collect and analyze again.", a.member.name), "etcdctl --command-timeout=10m defrag"
+	// kubeadm's liveness probe gives up after two minutes, in which a slow disk writes about this much.
+	const writtenInTime = 256 * mib
+	if db := a.member.store; s.Kubeadm && s.Etcd == nil && (db == nil || db.Defragmented() > writtenInTime) {
+		text, defrag = msg.Sentences(text, msg.Text("The kubelet is stopped for that time, or its liveness probe could end etcd. Pods keep running.")), "without_probes "+defrag
+	}
+	return s.ask(a.member, text, s.headroom(a.quota), append(commands, "compact", defrag)...)
 }
 
 // hasHeadroom is the condition that a member which was defragmented is well below its quota.

@@ -15,8 +15,8 @@ import (
 
 // RollBack returns the plan that replaces a cluster's data, usable or not, with the snapshot at a
 // path of one of its nodes. No report has this plan, because only a person can decide on it.
-func RollBack(e *analyze.Engine, platform shell.Platform, r *report.Report, file string) (*report.Recovery, error) {
-	c := gather(e, platform, r)
+func RollBack(e *analyze.Engine, platform shell.Platform, r *report.Report, file string, rules []*analyze.Rule) (*report.Recovery, error) {
+	c := gather(e, platform, r, rules)
 	c.cause = &report.Finding{Component: component.EtcdCluster}
 	if !c.Kubeadm && !c.Rancher() {
 		return nil, fmt.Errorf("coldplane has no plans for %s", c.Title)

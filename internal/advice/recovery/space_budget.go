@@ -3,6 +3,7 @@ package recovery
 import (
 	"cmp"
 	"slices"
+	"strconv"
 
 	"coldplane/analyze/etcddb"
 	"coldplane/analyze/host"
@@ -10,6 +11,7 @@ import (
 	"coldplane/bundle/hostfacts"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/defect"
+	"coldplane/internal/model/reason"
 	"coldplane/internal/model/space"
 	"coldplane/internal/text/msg"
 )
@@ -62,7 +64,7 @@ func (c *cluster) budget(members []*node, full defect.NoSpace) (b *budget, ok bo
 	}
 	b.raised, ok = b.usage.Quota(cmp.Or(largest, etcddb.DefaultQuota))
 	for _, n := range members { // somebody has tried to raise it
-		b.raised = max(b.raised, configuredQuota(n))
+		b.raised = max(b.raised, configuredQuota(n), c.meantQuota(n))
 	}
 	if b.tight = below(b.raised); b.shortage() != "" {
 		b.raised = (b.usage.LeastQuota()/mib + 1) * mib
@@ -78,6 +80,16 @@ func configuredQuota(n *node) int64 {
 		return q.Bytes
 	}
 	return 0
+}
+
+// meantQuota is the correction of a quota that etcd refuses on a node, or 0.
+func (c *cluster) meantQuota(n *node) (bytes int64) {
+	for _, f := range c.findings(reason.InvalidFlagValue) {
+		if x := f.Args.Change; c.where(f) == n && x.Flag == quotaFlag {
+			bytes, _ = strconv.ParseInt(x.Value, 10, 64) // a change that removes the flag has no value
+		}
+	}
+	return bytes
 }
 
 // lacksRoom is false for a member that somebody has made room on already.

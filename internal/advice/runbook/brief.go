@@ -155,7 +155,7 @@ func (s *source) plainCall(function string, args []string) (_ string, ok bool) {
 		return shell.Kubeadm.Running(args...), true
 	case "stop_containers":
 		return strings.Join(args, " ") + " | xargs -r crictl stop --timeout 10", true
-	case "note_containers":
+	case "note_containers", "note_service":
 		return "", true
 	}
 	f, ok := s.defined[function]
@@ -171,7 +171,7 @@ var mainCommands = [][2]string{
 	{`(k3s|rke2)'? (server --cluster-reset|certificate rotate)`, "$1 $2"},
 	{`^(coldplane|etcdutl) snapshot restore`, "$0"},
 	{`^rescue `, "coldplane rescue"},
-	{`^etcdctl \S+ defrag`, "etcdctl compact, etcdctl defrag"},
+	{`^(without_probes )?etcdctl \S+ defrag`, "etcdctl compact, etcdctl defrag"},
 	{`^etcdctl member update`, "$0"},
 	{`^etcdctl (member|snapshot|alarm) \w+`, "$0"},
 	{`^kubeadm ((?:alpha )?certs renew|upgrade node|kubeconfig user|init phase (?:kubeconfig kubelet|[\w-]+))`, "$0"},

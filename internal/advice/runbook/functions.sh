@@ -29,9 +29,33 @@ stop_containers() {
   ids=$("$@") && echo "$ids" | xargs -r crictl stop --timeout 10
 }
 
-# note_containers FILE POD writes down which container a static pod has now.
+# note_containers FILE POD... writes down which containers some static pods have now.
 note_containers() {
-  running "$2" >"$1"
+  install -d -m 700 "${1%/*}" && running "${@:2}" >"$1"
+}
+
+# replaced FILE POD... succeeds if those pods run, and in none of the containers that were written down.
+replaced() {
+  local ids
+  ids=$(running "${@:2}") && [[ -n $ids && -e $1 ]] && ! grep -qxFf "$1" <<<"$ids"
+}
+
+# note_service FILE UNIT writes down when a service was last started.
+note_service() {
+  install -d -m 700 "${1%/*}" && systemctl show -p ExecMainStartTimestampMonotonic "$2" >"$1"
+}
+
+# restarted FILE UNIT succeeds if the service has been started since.
+restarted() {
+  local started
+  started=$(systemctl show -p ExecMainStartTimestampMonotonic "$2") && [[ -s $1 && $started != "$(<"$1")" ]]
+}
+
+# without_probes COMMAND... stops the kubelet while the command runs, so that no failed probe ends a container.
+without_probes() {
+  local code=0
+  systemctl stop kubelet && "$@" || code=$?
+  systemctl start kubelet && return $code
 }
 
 # none_running POD...

@@ -43,7 +43,7 @@ type names map[string]bool
 func (called names) add(defined map[string]statement, statements ...statement) names {
 	for _, s := range statements {
 		for _, c := range s.calls() {
-			if called.addName(defined, c.words[0]); c.words[0] == "stop_containers" {
+			if called.addName(defined, c.words[0]); c.words[0] == "stop_containers" || c.words[0] == "without_probes" {
 				called.addName(defined, c.words[1])
 			}
 		}

@@ -97,10 +97,3 @@ func (c Check) arguments() string {
 	}
 	return fmt.Sprintf("%d %s %s", c.seconds, literal(c.Expect), literal(c.awaited))
 }
-
-// Shorten changes how long the check of a report's step waits.
-func Shorten(step *report.Step, seconds int) {
-	s := step.Source.(*source)
-	s.step.Check.seconds = seconds
-	step.Check, step.WaitSeconds = s.pastedCheck(), seconds
-}

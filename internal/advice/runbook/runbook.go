@@ -96,6 +96,23 @@ func (c Check) SeenBy(plain Check) Check {
 	return c
 }
 
+// After has a check ask for a condition first, which prints nothing. A person would still type the check alone.
+func (c Check) After(condition string) Check {
+	if c.plain == nil {
+		c = c.SeenBy(c)
+	}
+	c.Command = condition + " && " + c.Command
+	return c
+}
+
+// Patient is Until for a check that does not wait yet.
+func (c Check) Patient(seconds int, awaited string) Check {
+	if c.seconds > 0 {
+		return c
+	}
+	return c.Until(seconds, awaited)
+}
+
 // Guard is a command that stops a step, with a reason, unless a condition holds.
 func Guard(condition, otherwise string) string {
 	return "{ " + condition + " || fail " + shell.Quote(otherwise) + "; }"

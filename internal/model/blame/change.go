@@ -27,6 +27,11 @@ func SetFlag(n *bundle.Node, f staticpod.Flag, value string) report.Change {
 	return edit(n, f, report.SetFlag, value)
 }
 
+// CorrectValue gives a flag the value that was meant by one in a wrong form, if that is clear without the program's error.
+func CorrectValue(n *bundle.Node, f staticpod.Flag) report.Change {
+	return SetFlag(n, f, meant(f.Name, f.Value, ""))
+}
+
 // RemoveFlag removes a flag, unless security or stored data may depend on it.
 func RemoveFlag(n *bundle.Node, f staticpod.Flag) report.Change {
 	if vital.MatchString(f.Name) && !expendable.MatchString(f.Name) {

@@ -9,6 +9,9 @@ import (
 // AdminsBinding gives admin.conf its permissions since kubeadm 1.29. Its group has the same name.
 const AdminsBinding = "kubeadm:cluster-admins"
 
+// KubeletClientBinding lets the API server into the kubelets, if its certificate has no group.
+const KubeletClientBinding = "kubeadm:apiserver-kubelet-client"
+
 // A Binding gives a ClusterRole to a group.
 type Binding struct{ Role, Group string }
 

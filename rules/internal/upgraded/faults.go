@@ -4,16 +4,11 @@ import (
 	"slices"
 
 	"coldplane/analyze"
-	"coldplane/analyze/cri"
-	"coldplane/analyze/etcddb"
-	"coldplane/analyze/etcdwal"
 	"coldplane/analyze/kubelet"
-	"coldplane/analyze/logs"
-	"coldplane/analyze/objects"
-	"coldplane/analyze/quorum"
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/internal/model/forecast"
 	"coldplane/report"
 	"coldplane/rules/adm"
 	"coldplane/rules/dir"
@@ -39,8 +34,8 @@ var Faults = &analyze.Fact[*Forecast]{
 	Kinds: []bundle.Kind{bundle.KindManifests, bundle.KindKubelet},
 	Needs: []analyze.Need{Manifests, KubeletFile, kubelet.CommandLine, running.OnNode},
 	Compute: func(c *analyze.Ctx) (*Forecast, error) {
-		rules, fromFiles := settingRules(), []analyze.Assumption{logs.OnNode.Unobserved(), cri.OnNode.Unobserved(), running.OnNode.Unchanged(),
-			objects.Any.Unchanged(), objects.Cluster.Unchanged(), etcddb.OnNode.Unchanged(), etcdwal.OnNode.Unchanged(), quorum.Joined.Unchanged()}
+		rules := forecast.Rules(slices.Concat(sta.Rules.List(), nod.Rules.List(), pki.Rules.List(), ext.Rules.List(), adm.Rules.List(), dir.Rules.List()))
+		fromFiles := slices.Clip(append(forecast.FromFiles(), running.OnNode.Unchanged()))
 		before, checked, err := c.Suppose(rules, fromFiles...)
 		if err != nil {
 			return nil, err
@@ -54,16 +49,9 @@ var Faults = &analyze.Fact[*Forecast]{
 			return nil, analyze.Missing(bundle.KindManifests, "", bundle.FactFailed, results[i].Rule+" failed on the upgraded node: "+results[i].Detail)
 		}
 		return &Forecast{Undecided: newGaps(checked, results), New: slices.DeleteFunc(after, func(f report.Finding) bool {
-			known := slices.ContainsFunc(before, func(old report.Finding) bool { return old.ID == f.ID && old.Severity.AtLeast(f.Severity) })
-			return known || !f.Severity.AtLeast(report.High) || f.Confidence == report.Possible
+			return forecast.IsAmong(before, f) || !f.Severity.AtLeast(report.High) || f.Confidence == report.Possible
 		})}, nil
 	},
-}
-
-// settingRules are the rules that can find a fault in the manifests or in the kubelet's settings.
-func settingRules() []*analyze.Rule {
-	others := slices.DeleteFunc(slices.Concat(adm.Rules.List(), dir.Rules.List()), func(r *analyze.Rule) bool { return r.ID != "ADM401" && r.ID != "DIR101" })
-	return slices.DeleteFunc(slices.Concat(sta.Rules.List(), nod.Rules.List(), pki.Rules.List(), ext.Rules.List(), others), func(r *analyze.Rule) bool { return r.Symptom })
 }
 
 // newGaps returns the gaps that each rule has only after the upgrade.

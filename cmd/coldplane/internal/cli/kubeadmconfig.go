@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -19,8 +21,11 @@ import (
 )
 
 type kubeadmConfigFlags struct {
-	node, out string
-	edit      kubeadmedit.Edit
+	node, out, configMap string
+	edit                 kubeadmedit.Edit
+
+	storedOnly, keepSANs, kubelet bool
+	asConfigMap, check            bool
 	source
 }
 
@@ -38,17 +43,29 @@ etcd settings and certificate SANs.
 The output has an InitConfiguration with the node's name and address, and the
 ClusterConfiguration from the kubeadm-config ConfigMap in etcd. Without the
 ConfigMap, the command uses a configuration file on the node, or else rebuilds the
-configuration from the manifests and prints a warning.
+configuration from the manifests and prints a warning. A node with an external etcd
+has no database: give it the ConfigMap with --config-map.
+
+With --as-config-map, INPUT is the ConfigMap as kubectl prints it, or - for stdin.
+The output is that ConfigMap with only the requested changes, for kubectl replace.
 
 Exit codes:
   0    success
+  1    with --check: the ConfigMap lacks a change
   2    invalid usage, or the input lacks the files needed for the configuration
   4    coldplane failed
   130  interrupted`,
 		Example: `  coldplane kubeadm-config / --out full.yaml &&
-    kubeadm certs renew all --config full.yaml`,
+    kubeadm certs renew all --config full.yaml
+
+  kubectl -n kube-system get configmap kubeadm-config -o yaml |
+    coldplane kubeadm-config - --as-config-map --add-cert-san api.example.com |
+    kubectl replace -f -`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
+			if f.asConfigMap || f.check {
+				return editConfigMap(e, g, f, args[0])
+			}
 			return runKubeadmConfig(c.Context(), e, g, f, args[0])
 		},
 	}
@@ -61,8 +78,95 @@ Exit codes:
 	fs.StringArrayVar(&f.edit.Set, "set-arg", nil, "set one of the extraArgs, as COMPONENT:FLAG=VALUE (repeatable)")
 	fs.StringArrayVar(&f.edit.Rename, "rename-arg", nil, "rename one of the extraArgs, as COMPONENT:FLAG=NEW (repeatable)")
 	fs.StringArrayVar(&f.edit.Remove, "remove-arg", nil, "remove one of the extraArgs, as COMPONENT:FLAG (repeatable)")
+	fs.BoolVar(&f.keepSANs, "keep-cert-sans", false, "add the SANs that the node's certificates have now")
+	fs.BoolVar(&f.kubelet, "kubelet", false, "add the KubeletConfiguration of the kubelet-config ConfigMap, if the input has it")
+	fs.StringVar(&f.configMap, "config-map", "", "take the ClusterConfiguration from this file, which may hold the whole ConfigMap")
+	fs.BoolVar(&f.storedOnly, "stored-only", false, "fail if the ConfigMap cannot be read, instead of using other sources")
+	fs.BoolVar(&f.asConfigMap, "as-config-map", false, "edit the ConfigMap in INPUT")
+	fs.BoolVar(&f.check, "check", false, "like --as-config-map, but only test that the ConfigMap has the changes")
 	f.register(c)
 	return c
+}
+
+// readConfigMap reads a small file, or stdin for "-".
+func readConfigMap(e *env, name string) (text []byte, err error) {
+	from := e.in
+	if name != "-" {
+		file, err := os.Open(name)
+		if err != nil {
+			return nil, configMapError(name, errors.New(pathError(err)))
+		}
+		defer file.Close()
+		from = file
+	}
+	const limit = 4 << 20 // a ConfigMap has at most 1 MiB of data
+	if text, err = io.ReadAll(io.LimitReader(from, limit)); err != nil {
+		return nil, configMapError(name, errors.New(pathError(err)))
+	}
+	return text, nil
+}
+
+func configMapError(name string, err error) error {
+	return &bundle.InputError{Path: name, What: err.Error(), Hint: "use the output of kubectl -n kube-system get configmap kubeadm-config -o yaml"}
+}
+
+func editError(err error) error {
+	return usagef("valid components: kube-apiserver, kube-controller-manager, kube-scheduler, etcd", "%v", err)
+}
+
+func editConfigMap(e *env, g *globals, f *kubeadmConfigFlags, input string) error {
+	if f.keepSANs || f.kubelet || f.configMap != "" || f.node != "" {
+		return usagef("leave out --as-config-map and --check to use a node's files", "--keep-cert-sans, --kubelet, --config-map and --node need a node as INPUT")
+	}
+	to, err := newTarget(f.out)
+	if err != nil {
+		return err
+	}
+	defer to.discard()
+	text, err := readConfigMap(e, input)
+	if err != nil {
+		return err
+	}
+	e.enter(g, nil, to)
+	edited, changes, err := f.edit.ApplyToConfigMap(text)
+	switch {
+	case errors.Is(err, kubeadmedit.ErrNoConfigMap):
+		return configMapError(input, err)
+	case err != nil:
+		return editError(err)
+	case f.check && changes:
+		fmt.Fprintln(e.err, "coldplane: the ConfigMap does not have these changes")
+		return exitError(exitFindings)
+	case f.check:
+		return nil
+	}
+	return to.write(e.out, func(w io.Writer) error {
+		_, err := w.Write(edited)
+		return err
+	})
+}
+
+// clusterConfiguration takes the one that was given, if any, or else the node's.
+func (f *kubeadmConfigFlags) clusterConfiguration(e *env, n kubeadmconfig.Node, input string, given []byte) (map[string]any, error) {
+	if f.configMap != "" {
+		cluster, err := kubeadmedit.Decode(given)
+		if err != nil {
+			return nil, configMapError(f.configMap, err)
+		}
+		return cluster, nil
+	}
+	const hint = "include the etcd database, which stores it in the kubeadm-config ConfigMap, or use --config-map"
+	if f.storedOnly && !n.HasConfigMap() {
+		return nil, &bundle.InputError{Path: input, What: "the cluster's configuration cannot be read", Hint: hint}
+	}
+	cluster, warnings, err := n.ClusterConfiguration()
+	if errors.Is(err, kubeadmconfig.ErrNotFound) {
+		return nil, &bundle.InputError{Path: input, What: err.Error(), Hint: hint}
+	}
+	for _, w := range warnings {
+		e.warn(w)
+	}
+	return cluster, err
 }
 
 func runKubeadmConfig(ctx context.Context, e *env, g *globals, f *kubeadmConfigFlags, input string) error {
@@ -71,6 +175,12 @@ func runKubeadmConfig(ctx context.Context, e *env, g *globals, f *kubeadmConfigF
 		return err
 	}
 	defer to.discard()
+	var given []byte
+	if f.configMap != "" {
+		if given, err = readConfigMap(e, f.configMap); err != nil {
+			return err
+		}
+	}
 	if err := f.enter(e, g, []string{input}, to); err != nil {
 		return err
 	}
@@ -87,17 +197,15 @@ func runKubeadmConfig(ctx context.Context, e *env, g *globals, f *kubeadmConfigF
 	if err != nil {
 		return err
 	}
-	cluster, warnings, err := n.ClusterConfiguration()
-	if errors.Is(err, kubeadmconfig.ErrNotFound) {
-		return &bundle.InputError{Path: input, What: err.Error(), Hint: "include the etcd database, which stores it in the kubeadm-config ConfigMap"}
-	} else if err != nil {
+	cluster, err := f.clusterConfiguration(e, n, input, given)
+	if err != nil {
 		return err
 	}
-	for _, w := range warnings {
-		e.warn(w)
+	if f.keepSANs {
+		n.KeepSANs(&f.edit, cluster)
 	}
 	if err := f.edit.Apply(cluster); err != nil {
-		return usagef("valid components: kube-apiserver, kube-controller-manager, kube-scheduler, etcd", "%v", err)
+		return editError(err)
 	}
 	init := n.InitConfiguration(cluster)
 	if init == nil {
@@ -111,6 +219,13 @@ func runKubeadmConfig(ctx context.Context, e *env, g *globals, f *kubeadmConfigF
 		second, err := yaml.Marshal(cluster)
 		if err != nil {
 			return err
+		}
+		if kubelet := n.KubeletConfiguration(); f.kubelet && kubelet != nil {
+			third, err := yaml.Marshal(kubelet)
+			if err != nil {
+				return err
+			}
+			second = slices.Concat(second, []byte("---\n"), third)
 		}
 		if line := redact.Overwritten(second); line != "" && hasBundle(set) {
 			return &bundle.InputError{Path: input, What: "the configuration has redacted values and is not safe to use with kubeadm: " + line,

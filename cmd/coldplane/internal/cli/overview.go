@@ -31,7 +31,7 @@ func groupCommands(root *cobra.Command) {
 	for _, g := range []struct{ title, commands string }{
 		{"Find the cause:", "analyze collect timeline diff explain"},
 		{"Look at the evidence:", "logs certs etcd get audit serve mcp"},
-		{"Recover:", "rescue undelete snapshot verify rehearse kubeadm-config"},
+		{"Recover:", "rescue undelete snapshot verify rehearse kubeadm-config kubeadm-merge"},
 		{"Share and report:", "inspect scrub render fleet"},
 	} {
 		root.AddGroup(&cobra.Group{ID: g.title, Title: g.title})

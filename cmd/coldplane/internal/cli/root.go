@@ -85,7 +85,7 @@ server and never modifies its inputs.
 	root.PersistentFlags().BoolVarP(&g.quiet, "quiet", "q", false, "do not print progress or hints")
 	g.lang.register(root.PersistentFlags())
 	root.SetFlagErrorFunc(flagError)
-	root.AddCommand(newAnalyze(e, g), newAudit(e, g), newDiff(e, g), newCerts(e, g), newCollect(e, g), newEtcd(e, g), newFleet(e, g), newGet(e, g), newInspect(e, g), newKubeadmConfig(e, g), newLimits(e), newLogs(e, g), newMCP(e, g), newOpinion(e), newRehearse(e, g), newRender(e, g), newRescue(e, g), newScrub(e, g), newServe(e, g), newSnapshot(e), newTimeline(e, g), newUndelete(e, g), newVerify(e, g), newRules(e, g), newExplain(e, g), newVersion(e, g))
+	root.AddCommand(newAnalyze(e, g), newAudit(e, g), newDiff(e, g), newCerts(e, g), newCollect(e, g), newEtcd(e, g), newFleet(e, g), newGet(e, g), newInspect(e, g), newKubeadmConfig(e, g), newKubeadmMerge(e), newLimits(e), newLogs(e, g), newMCP(e, g), newOpinion(e), newRehearse(e, g), newRender(e, g), newRescue(e, g), newScrub(e, g), newServe(e, g), newSnapshot(e), newTimeline(e, g), newUndelete(e, g), newVerify(e, g), newRules(e, g), newExplain(e, g), newVersion(e, g))
 	for _, c := range root.Commands() {
 		wrapArgs(c)
 	}

@@ -46,3 +46,21 @@ func (n Node) ClusterConfiguration() (out map[string]any, warnings []string, err
 	}
 	return out, warnings, nil
 }
+
+// HasConfigMap reports whether the ClusterConfiguration is the one that the cluster has stored.
+func (n Node) HasConfigMap() bool {
+	cfg, err := running.Config.Get(n.engine.Ctx(nil))
+	return err == nil && cfg.Source != "file"
+}
+
+// KubeletConfiguration is that of the ConfigMap kubelet-config, or nil.
+func (n Node) KubeletConfiguration() (out map[string]any) {
+	doc, err := running.KubeletConfig.Get(n.engine.Ctx(nil))
+	if err != nil {
+		return nil
+	}
+	if js, err := doc.JSON(); err != nil || json.Unmarshal(js, &out) != nil {
+		return nil
+	}
+	return out
+}

@@ -4,8 +4,6 @@ package kubeadmconfig
 
 import (
 	"cmp"
-	"crypto/x509"
-	"encoding/pem"
 	"net"
 	"net/url"
 	"path"
@@ -19,6 +17,8 @@ import (
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
+	"coldplane/cmd/coldplane/internal/kubeadmconfig/kubeadmedit"
+	"coldplane/cmd/coldplane/internal/kubeadmconfig/kubeadmmerge"
 	"coldplane/internal/model/patchdir"
 	"coldplane/internal/model/runtimes"
 )
@@ -177,18 +177,17 @@ func (n Node) names(file string) (out []string) {
 	if err != nil {
 		return nil
 	}
-	block, _ := pem.Decode(b)
-	if block == nil {
-		return nil
+	return kubeadmmerge.SANs(kubeadmmerge.Certificate(b))
+}
+
+// KeepSANs extends an edit so that kubeadm issues the node's certificates with all the names that they have now.
+func (n Node) KeepSANs(edit *kubeadmedit.Edit, cluster map[string]any) {
+	dir, _ := cluster["certificatesDir"].(string)
+	dir = cmp.Or(dir, kubeadm.DefaultCertificatesDir)
+	edit.CertSANs = append(edit.CertSANs, n.names(dir+"/apiserver.crt")...)
+	if etcd, _ := cluster["etcd"].(map[string]any); etcd["external"] == nil {
+		edit.ServerSANs, edit.PeerSANs = n.names(dir+"/etcd/server.crt"), n.names(dir+"/etcd/peer.crt")
 	}
-	cert, err := x509.ParseCertificate(block.Bytes)
-	if err != nil {
-		return nil
-	}
-	for _, ip := range cert.IPAddresses {
-		out = append(out, ip.String())
-	}
-	return append(out, cert.DNSNames...)
 }
 
 // filled makes a map of the key and value pairs whose value is not empty.

@@ -2,6 +2,7 @@
 package kubeadmedit
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -11,6 +12,8 @@ import (
 type Edit struct {
 	EtcdDataDir string
 	CertSANs    []string // to add
+	ServerSANs  []string // to add for etcd
+	PeerSANs    []string // to add for etcd
 	Set         []string // extraArgs, as COMPONENT:FLAG=VALUE
 	Rename      []string // extraArgs, as COMPONENT:FLAG=NEW
 	Remove      []string // extraArgs, as COMPONENT:FLAG
@@ -29,19 +32,9 @@ func (e Edit) Apply(config map[string]any) error {
 		}
 		local["dataDir"] = e.EtcdDataDir
 	}
-	for _, name := range e.CertSANs {
-		server, err := section(config, "kube-apiserver")
-		if err != nil {
-			return err
-		}
-		switch names := server["certSANs"].(type) {
-		case []string:
-			server["certSANs"] = withOnce(names, name)
-		case []any:
-			server["certSANs"] = withOnce(names, any(name))
-		default:
-			server["certSANs"] = []string{name}
-		}
+	if err := errors.Join(addNames(config, "kube-apiserver", "certSANs", e.CertSANs),
+		addNames(config, "etcd", "serverCertSANs", e.ServerSANs), addNames(config, "etcd", "peerCertSANs", e.PeerSANs)); err != nil {
+		return err
 	}
 	for i, arg := range slices.Concat(e.Remove, e.Set, e.Rename) {
 		component, flag, _ := strings.Cut(arg, ":")
@@ -58,6 +51,25 @@ func (e Edit) Apply(config map[string]any) error {
 			continue
 		}
 		s["extraArgs"] = changed(s["extraArgs"], config["apiVersion"] == "kubeadm.k8s.io/v1beta3", flag, value, hasValue)
+	}
+	return nil
+}
+
+// addNames adds to a list in the settings of a component.
+func addNames(config map[string]any, component, field string, names []string) error {
+	for _, name := range names {
+		settings, err := section(config, component)
+		if err != nil {
+			return err
+		}
+		switch list := settings[field].(type) {
+		case []string:
+			settings[field] = withOnce(list, name)
+		case []any:
+			settings[field] = withOnce(list, any(name))
+		default:
+			settings[field] = []string{name}
+		}
 	}
 	return nil
 }
@@ -99,12 +111,16 @@ func changed(args any, asMap bool, flag, value string, set bool) any {
 		return m
 	}
 	list, _ := args.([]any)
-	list = slices.DeleteFunc(append([]any{}, list...), func(a any) bool {
+	isFlag := func(a any) bool {
 		m, _ := a.(map[string]any)
 		return m["name"] == flag
-	})
+	}
+	at := slices.IndexFunc(list, isFlag)
+	if list = slices.DeleteFunc(append([]any{}, list...), isFlag); at < 0 {
+		at = len(list)
+	}
 	if set {
-		list = append(list, map[string]any{"name": flag, "value": value})
+		list = slices.Insert(list, at, any(map[string]any{"name": flag, "value": value}))
 	}
 	return list
 }

@@ -2,22 +2,11 @@ package recovery
 
 import (
 	"coldplane/analyze/host"
-	"coldplane/internal/advice/shell"
-	"coldplane/internal/model/component"
 	"coldplane/internal/text/lazyregexp"
 	"coldplane/internal/text/msg"
 )
 
-// renderRepair writes the actions that clear the way for a plan.
-func (s kubeadmScript) renderRepair(a action) bool {
-	switch a := a.(type) {
-	case swapOff:
-		return s.swapOff(a.node)
-	case ahead:
-		return s.ahead(a.action)
-	}
-	return false
-}
+type swapOff struct{ node *node }
 
 // swapOff also keeps swap off after a boot. zram is not in /etc/fstab: zram-generator makes a swap unit
 // for each device, and zram-tools and zram-config have a service.
@@ -59,33 +48,4 @@ func (c *cluster) swapAreas(n *node) (areas []string) {
 		}
 	}
 	return areas
-}
-
-func (s kubeadmScript) ahead(a action) bool {
-	switch a := a.(type) {
-	case editFile:
-		n, file := a.node, a.changes[0].Path
-		e, ok := edited(n, file, a.changes...)
-		if !ok || len(e.script) == 0 {
-			return ok
-		}
-		commands := []string{s.mkdir(n), s.keep(file), e.sed("-i", file)}
-		if s.unit(n, a.component) != "" {
-			commands = append(commands, "systemctl daemon-reload")
-		}
-		n.noteEdits(a.component, a.changes)
-		text := msg.Sprintf("%s. Otherwise %s does not start again.", titleOf(a.changes[0]), component.Called(a.component))
-		if a.changes[0] == n.dropForce() {
-			text = msg.Sprintf("%s. Otherwise etcd drops the other members when it starts.", titleOf(a.changes[0]))
-		}
-		return s.add(n, text, prints("{ cmp -s "+shell.Quote(file)+" "+s.kept(file)+"; test $? = 1; } && echo edited", "edited"), commands...) && s.show(n, file, e)
-	case writeKubeletConfig:
-		return s.add(a.node, msg.Text("Write kubeadm's default configuration for the kubelet, which does not start without one."), exists(kubeletConfigFile), s.defaultKubeletConfig(a.node)...)
-	case reissueKubelet:
-		return s.add(a.node, msg.Text("Back up the credentials and issue a new kubelet.conf. The kubelet does not start with the old one."), exists(kubeDir+"kubelet.conf"), s.issueKubeletConf(a.node)...)
-	case restart:
-		names, commands := s.restarting(a)
-		return s.add(a.node, msg.Sprintf("Restart %s.", msg.List(names, 0)), s.kubeletHealthy(a.node), commands...)
-	}
-	return false
 }
