@@ -75,7 +75,7 @@ func (r *run) criFrom(ctx context.Context, s *sink, rs runtimev1.RuntimeServiceC
 		s.fail("containers", err)
 	} else {
 		for _, c := range ps.GetContainers() {
-			c.Annotations = allowlist.Annotations(c.Annotations)
+			c.Labels, c.Annotations = allowlist.Labels(c.Labels), allowlist.Annotations(c.Annotations)
 		}
 		s.protoJSON("crictl/ps.json", ps)
 	}
@@ -85,7 +85,7 @@ func (r *run) criFrom(ctx context.Context, s *sink, rs runtimev1.RuntimeServiceC
 		s.fail("sandboxes", err)
 	} else {
 		for _, p := range pods.GetItems() {
-			p.Annotations = allowlist.Annotations(p.Annotations)
+			p.Labels, p.Annotations = allowlist.Labels(p.Labels), allowlist.Annotations(p.Annotations)
 		}
 		s.protoJSON("crictl/pods.json", pods)
 	}

@@ -12,6 +12,7 @@ import (
 
 	"coldplane/bundle/hostfacts"
 	"coldplane/internal/evidence/yamlfields"
+	"coldplane/internal/text/userinfo"
 )
 
 // maxNesting is how deep files name each other: admission configuration, plugin configuration, kubeconfig.
@@ -33,7 +34,7 @@ func mayDial(host, port string) bool {
 }
 
 func (w *wiring) dialsURL(name, text string) {
-	if u, err := url.Parse(text); err == nil {
+	if u, err := url.Parse(userinfo.Strip(text)); err == nil {
 		w.dials(name, u.Hostname(), cmp.Or(u.Port(), map[string]string{"http": "80", "https": "443"}[u.Scheme]))
 	}
 }

@@ -17,6 +17,7 @@ import (
 	"coldplane/internal/evidence/redaction"
 	"coldplane/internal/evidence/systemd"
 	"coldplane/internal/text/lazyregexp"
+	"coldplane/internal/text/userinfo"
 )
 
 // Glob implements distro.FS.
@@ -72,7 +73,7 @@ func (w *wiring) addEtcdService(r *nodeRoot) {
 	w.etcdService = add(nil, r.globAll(append(service.Files(), distro.EtcdEnvFiles...)...)...)
 	set := func(flag, value string) {
 		if value != "" && !strings.Contains(value, "$") {
-			w.flags[flag] = add(w.flags[flag], value)
+			w.flags[flag] = add(w.flags[flag], userinfo.Strip(value))
 		}
 	}
 	for _, f := range service.Flags() {

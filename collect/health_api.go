@@ -58,7 +58,7 @@ func (r *run) canRead(ctx context.Context, kubeconfig, server string) error {
 	if cfg == nil {
 		return errUndecided
 	}
-	if m := serverKV.FindSubmatch(r.root.small(kubeconfig)); m != nil {
+	if m := serverKV.FindSubmatch(withoutCredentials(r.root.small(kubeconfig))); m != nil {
 		if u, err := url.Parse(string(m[1])); err == nil && (ownAddress(u.Host) || strings.EqualFold(u.Hostname(), hostName(r.root))) {
 			server = "https://" + u.Host
 		}

@@ -17,6 +17,7 @@ import (
 	"coldplane/bundle/archive"
 	"coldplane/bundle/hostfacts"
 	"coldplane/bundle/redact"
+	"coldplane/internal/text/userinfo"
 )
 
 const (
@@ -27,7 +28,10 @@ const (
 // ParseProbe checks a URL for Options.Probes. Its errors do not repeat the URL, which
 // may hold credentials.
 func ParseProbe(s string) (*url.URL, error) {
-	u, err := url.Parse(s)
+	u, err := userinfo.Parse(s)
+	if errors.Is(err, userinfo.ErrUnescaped) {
+		return nil, errors.New("all before the last @ counts as user and password: percent-encode the signs in those, or write an @ in the path as %40")
+	}
 	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Hostname() == "" {
 		return nil, errors.New("not an http or https URL")
 	}

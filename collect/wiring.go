@@ -15,6 +15,7 @@ import (
 	"coldplane/internal/evidence/distro"
 	"coldplane/internal/evidence/systemd"
 	"coldplane/internal/text/lazyregexp"
+	"coldplane/internal/text/userinfo"
 )
 
 // wiring is where a node keeps its things, read from the manifests and the
@@ -111,7 +112,7 @@ func findWiring(r *nodeRoot) wiring {
 	w.audit = auditlog.Find(r, w.layout, w.manifests...)
 	etcd := false
 	for _, file := range r.manifestFiles(w.manifests) {
-		b := r.small(file)
+		b := withoutCredentials(r.small(file))
 		isEtcd := strings.Contains(string(b), "--data-dir=")
 		etcd = etcd || isEtcd
 		w.addProbes(b)
@@ -158,7 +159,7 @@ func findWiring(r *nodeRoot) wiring {
 	}
 	w.external = !etcd && len(w.flags["etcd-servers"]) > 0
 	for _, p := range add(nil, w.layout.Admin, kubeDir+"/super-admin.conf", kubeDir+"/kubelet.conf", kubeDir+"/controller-manager.conf") {
-		if m := serverKV.FindSubmatch(r.small(p)); m != nil {
+		if m := serverKV.FindSubmatch(withoutCredentials(r.small(p))); m != nil {
 			a := strings.TrimPrefix(string(m[1]), "https://")
 			if w.endpoint == "" && path.Base(p) != "controller-manager.conf" {
 				w.endpoint = a
@@ -232,3 +233,6 @@ func leftDataDirs(r *nodeRoot, known []string) (out []string) {
 	}
 	return out
 }
+
+// withoutCredentials removes those of URLs from a file, so that no part of a password is dialed or recorded as an address.
+func withoutCredentials(file []byte) []byte { return []byte(userinfo.Strip(string(file))) }

@@ -6,9 +6,10 @@ package endpoint
 import (
 	"net"
 	"net/netip"
-	"net/url"
 	"slices"
 	"strings"
+
+	"coldplane/internal/text/userinfo"
 )
 
 // A URL is one listen or client URL.
@@ -22,7 +23,7 @@ type URL struct {
 // Parse reads one URL. ok is false when it is none with a scheme and a host.
 func Parse(s string) (u URL, ok bool) {
 	s = strings.TrimSpace(s)
-	p, err := url.Parse(s)
+	p, err := userinfo.Parse(s)
 	if err != nil || p.Scheme == "" {
 		return URL{Raw: s}, false
 	}
@@ -45,7 +46,7 @@ func Parse(s string) (u URL, ok bool) {
 
 // List reads a comma-separated list and returns the URLs and what is none.
 func List(s string) (urls []URL, bad []string) {
-	for part := range strings.SplitSeq(s, ",") {
+	for _, part := range userinfo.Split(s) {
 		if part = strings.TrimSpace(part); part == "" {
 			continue
 		}

@@ -14,6 +14,7 @@ import (
 	"coldplane/bundle/redact"
 	"coldplane/internal/evidence/masked"
 	"coldplane/internal/text/msg"
+	"coldplane/internal/text/userinfo"
 )
 
 // A Role says what a kubeconfig is for.
@@ -214,7 +215,7 @@ func (c *Config) cluster(k *file, i int) {
 	cl := k.Clusters[i].Cluster
 	p := fmt.Sprintf("/clusters/%d/cluster", i)
 	c.ServerText, c.ServerRef = cl.Server, c.Ref(p+"/server")
-	if u, err := url.Parse(cl.Server); err == nil && u.Host != "" {
+	if u, err := userinfo.Parse(cl.Server); err == nil && u.Host != "" {
 		c.Server = u
 	}
 	c.TLSServerName, c.SkipVerify = cl.ServerName, cl.SkipVerify

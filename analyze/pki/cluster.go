@@ -1,11 +1,11 @@
 package pki
 
 import (
-	"net/url"
 	"strings"
 
 	"coldplane/analyze"
 	"coldplane/bundle"
+	"coldplane/internal/text/userinfo"
 )
 
 // A Check is one question of trust: does the CA file a verifier was told to
@@ -214,7 +214,7 @@ func Hosts(list []string) []string {
 		if _, u, ok := strings.Cut(s, "=http"); ok { // NAME=URL
 			s = "http" + u
 		}
-		if u, err := url.Parse(s); err == nil && u.Hostname() != "" {
+		if u, err := userinfo.Parse(s); err == nil && u.Hostname() != "" {
 			out = append(out, u.Hostname())
 		}
 	}

@@ -24,6 +24,7 @@ import (
 	"coldplane/analyze/etcdctl"
 	"coldplane/bundle"
 	"coldplane/internal/text/msg"
+	"coldplane/internal/text/userinfo"
 )
 
 // A View is the clusters found; usually one.
@@ -389,6 +390,7 @@ func hex(id uint64) string {
 
 // Host is the host of a URL or of HOST:PORT, written one way.
 func Host(u string) string {
+	u = userinfo.Strip(u)
 	if strings.Contains(u, "://") {
 		if p, err := url.Parse(u); err == nil {
 			return endpoint.Host(p.Hostname())

@@ -2,55 +2,29 @@ package redact
 
 import (
 	"bytes"
-	"slices"
 
 	"coldplane/internal/text/lazyregexp"
+	"coldplane/internal/text/userinfo"
 )
 
 // behindAccount matches what follows the @ behind a password: the host, or how a
 // driver writes one.
 var behindAccount = lazyregexp.New(`^(?:[a-z]{2,8}\(|\(|//|(?:[\w-]+(?:\.[\w-]+)*|\[[0-9a-fA-F:.]+\])(?::[0-9]+)?(?:,[\w.-]+(?::[0-9]+)?)*(?:[/?#\s"'\\)\]}>]|[,;.:](?:\s|$)|$))`)
 
-// registry matches a host with a path: before its @ even a plain word is a password.
-var registry = lazyregexp.New(`^[\w.-]+(?::[0-9]+)?/\w`)
+// server matches a host with a port or a path: before its @ even a plain word is a password.
+var server = lazyregexp.New(`^[\w.-]+(?::[0-9]{2,5}\b|(?::[0-9]+)?/\w)`)
+
+// accountName matches a user, also as an email address or with a Windows domain.
+var accountName = lazyregexp.New(`^[A-Za-z][\w.-]{0,79}(?:@[\w-]+(?:\.[\w-]+)+|\\+[\w.-]+)?$`)
 
 // mostAccount is how long a name with its password may be.
 const mostAccount = 200
-
-// urlPassword finds the password in a URL where it holds what a URL may not: @,
-// quotes, spaces. at is that of ://.
-func urlPassword(b []byte, at int, yield func(start, end int, name string)) {
-	from := at + len("://")
-	line := b[from:min(lineEnd(b, from), from+2*mostAccount)]
-	n := bytes.IndexAny(line, ":/?#[ \t\r\n\"'<>") // a user may be DOMAIN\name or name@domain
-	if n < 0 || line[n] != ':' || bytes.HasSuffix(line[:n], []byte(`\`)) {
-		return
-	}
-	if port(line[n+1:]) {
-		if !ofDatastore(b[:at]) { // whose path is a name, without an @
-			return
-		}
-		if end := bytes.IndexAny(line, "?"+whiteSpace+`"'`); end >= 0 {
-			line = line[:end]
-		}
-	}
-	if end := accountEnd(line, n+1); end > 0 {
-		yield(from, from+end, "url-user")
-	} else if end := valueEnd(line, n+1); !port(line[n+1:]) && !mistypedPort.Match(line[n+1:end]) && wordAt(line, n+1) && gradeOf(line[n+1:end]) == unusual {
-		yield(from+n+1, from+end, "account") // the address was cut before its @
-	}
-}
-
-// ofDatastore reports whether b ends in the scheme of a datastore that kine supports.
-func ofDatastore(b []byte) bool {
-	return slices.ContainsFunc([]string{"postgres", "postgresql", "mysql", "nats"}, func(scheme string) bool { return bytes.HasSuffix(b, []byte(scheme)) })
-}
 
 // mysqlAddress matches what follows the @ in a DSN of Go's MySQL driver: [net[(address)]]/database.
 var mysqlAddress = lazyregexp.New(`^(?:(?:tcp[46]?|unix)?\([^\s()]+\)|tcp)?/\w`)
 
 // mysqlUser finds a user and the colon before the password.
-var mysqlUser = lazyregexp.New(`(?:^|://|[\s=(\['])[A-Za-z_][\w.-]*:(?:[^\s/]|/[^/])`)
+var mysqlUser = lazyregexp.New(`(?:^|[\s=(\['])[A-Za-z_][\w.-]*:(?:[^\s/]|/[^/])`)
 
 // mysqlPassword finds the password before the @ of such a DSN. The driver takes it as it
 // stands, so it may hold any sign, and a blank or two.
@@ -115,21 +89,42 @@ func accounts(b []byte, yield func(start, end int, name string)) {
 		}
 		word := b[start:at]
 		n := bytes.IndexAny(word, ":/")
-		if n < 1 || !plainFlag(word[:n]) || !letter(word[0]) || n+1 == len(word) || bytes.HasPrefix(word[n:], []byte("://")) {
+		if n < 1 || !accountName.Match(word[:n]) || n+1 == len(word) || bytes.HasPrefix(word[n:], []byte("://")) {
 			continue
 		}
 		line := b[:min(lineEnd(b, at), at+mostAccount)]
+		if next := bytes.Index(line[at:], []byte("://")); next >= 0 { // a later @ belongs to that URL
+			line = line[:at+next]
+		}
 		end := accountEnd(line, start+n+1)
 		if end == 0 {
 			continue
 		}
+		end = max(end, start+userinfo.Len(line[start:]))
 		direct := word[n] == '/' && !bytes.HasPrefix(line[end+1:], []byte("//"))
-		if direct || notAccounts[string(bytes.ToLower(word[:n]))] && !bytes.ContainsAny(behindAccount.Find(line[end+1:]), "/(:") || plain.Match(b[start+n+1:end]) && !registry.Match(line[end+1:]) {
+		if direct || notAccounts[string(bytes.ToLower(word[:n]))] && !bytes.ContainsAny(behindAccount.Find(line[end+1:]), "/(:") || plain.Match(b[start+n+1:end]) && !server.Match(line[end+1:]) {
 			continue
 		}
 		yield(start+n+1, end, "account")
 		off = max(off, end+1) // the password may have ended at an @ before this one
 	}
+}
+
+// serverAccounts is accounts for those before a server. Users in certificates and kubeconfigs have an @ too.
+func serverAccounts(b []byte, yield func(start, end int, name string)) {
+	accounts(b, func(start, end int, name string) {
+		if rest := b[end+len("@"):]; server.Match(rest) || bytes.IndexByte(rest[:wordLength(rest)], '/') >= 0 {
+			yield(start, end, name)
+		}
+	})
+}
+
+// wordLength is how many bytes a text has before its first white space.
+func wordLength(b []byte) int {
+	if i := bytes.IndexAny(b, whiteSpace); i >= 0 {
+		return i
+	}
+	return len(b)
 }
 
 // version reports whether what follows an @ is the digest of an image or the

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"coldplane/internal/text/lazyregexp"
+	"coldplane/internal/text/userinfo"
 )
 
 // plainParams are parameters of a URL whose values say how something is asked.
@@ -14,6 +15,12 @@ var plainParams = map[string]bool{"exclude": true, "serializable": true, "verbos
 // addresses finds in a kept text what of a URL, or of a path with a query, may be
 // anything: values of the query, and parts of the path that look drawn.
 func addresses(b []byte, yield func(start, end int, name string)) {
+	if bytes.IndexByte(b, '@') >= 0 { // the signs in a password begin no path and no query
+		b = bytes.Clone(b)
+		for start, end := range userinfo.All(b) {
+			copy(b[start:end], bytes.Repeat([]byte("x"), end-start))
+		}
+	}
 	for off := 0; off < len(b); {
 		i := bytes.IndexByte(b[off:], '?')
 		if i < 0 {

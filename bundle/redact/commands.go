@@ -63,7 +63,10 @@ var idioms = []idiom{
 	newIdiom("basic ", unusual, `\b[Bb]asic ([A-Za-z0-9+/]{12,}=*)`),
 
 	// Go's parsers quote a part of an address whose password has a sign that ends it.
-	newIdiom("invalid port ", word, `://[\w%-]*:([^\n]*?)"?: invalid port `),
+	newIdiom("invalid port ", word, `://(?:[\w%-]*|[A-Za-z][^\s"/:]*):([^\n@]*?)"?: invalid port `),
+	newIdiom("invalid port ", word, `://(?:[\w%-]*|[A-Za-z][^\s"/:]*):[^\n]*?: invalid port ":([^\n]*?)" after host`),
+	newIdiom("invalid port |invalid url escape |invalid character |invalid userinfo", word, `\bparse "\w+://[^\s"]*@([^\s"@.\[]+)": (?:net/url: )?invalid `), // it is cut at a #
+	newIdiom("invalid url escape ", word, `://[^\n]*@[^\n]*: invalid URL escape "(%[^\n]*?)"`),
 	newIdiom("invalid port ", named, `invalid port ":([^\n]*?)" after host`),
 	newIdiom("for network '|unknown network ", word, `(?:network '?|\bdial )[\w.-]+:([^\s']+)`),
 }
@@ -107,4 +110,4 @@ func inIdiom(b []byte, at int, yield func(start, end int, name string)) {
 }
 
 // mistypedPort matches what an error quotes of an address without a password: "2379x", "2379,https:".
-var mistypedPort = lazyregexp.New(`^\d{2,5}(?:[A-Za-z]?(?:[ ,;:/].*)?)$`)
+var mistypedPort = lazyregexp.New(`^\d{2,5}[A-Za-z]?(?:[ ;:/].*|,(?: .*|(?:https?|[\w.-]+:\d{2,5})\b.*|[\d.]*))?$`)

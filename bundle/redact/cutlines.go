@@ -20,7 +20,7 @@ func cutStream(b []byte, stream string, yield func(name string)) {
 	done := func() {
 		if len(pieces) > 1 {
 			whole := bytes.Join(pieces, nil)
-			find(whole, false, func(start, end int, name string) {
+			findInOrder(whole, func(start, end int, name string) {
 				if !Masked(whole[start:end]) {
 					mask(whole[start:end])
 					yield(name)

@@ -2,6 +2,7 @@ package redact
 
 import (
 	"bytes"
+	"slices"
 
 	"coldplane/internal/text/lazyregexp"
 )
@@ -27,10 +28,27 @@ var (
 		`(?:[A-Z]+[a-z]*\d{0,3}){1,6}(?:Exception|Error|Denied|Expired|NotFound|Mismatch|Failed|Failure))[:,.]?$`)
 )
 
-// explains reports that the value at a place is a claim or an error code.
+// secretNames matches where Kubernetes names Secrets: in the API's errors, and in the kubelet's messages about pull secrets.
+var secretNames = lazyregexp.New(`\b[Ss]ecrets? "([a-z0-9.-]+)" (?:not found|is forbidden|is invalid|already exists)|` +
+	`pull secrets? \(([a-z0-9., -]+)\)|retrieve pull secret\b.*?\bsecret"?[=:] ?"(?:[a-z0-9-]+/)?([a-z0-9.-]+)"`)
+
+// isSecretName reports a value that its passage shows to be the name of a Secret.
+func (l *label) isSecretName(value []byte) bool {
+	value = bytes.TrimRight(value, ".,")
+	if !nameForm.Match(value) || isHex(value) || uuid(value) {
+		return false
+	}
+	return slices.ContainsFunc(secretNames.FindAllSubmatch(l.text, -1), func(m [][]byte) bool {
+		names := bytes.Split(slices.Concat(m[1:]...), []byte(", "))
+		return slices.ContainsFunc(names, func(name []byte) bool { return bytes.Equal(name, value) })
+	})
+}
+
+// explains reports that the value at a place is a claim, an error code or the name of a Secret.
 func (l *label) explains(value []byte, at int) bool {
 	const reach = 200
 	before := l.text[max(0, at-reach):at]
 	assigned := at >= l.end && len(bytes.Trim(l.text[l.end:at], `"':= `)) == 0 && (l.class == password || string(l.text[l.end:at]) != ": ")
-	return standardCode.Match(value) || !assigned && (errorCode.Match(value) || beforeCode.Match(before) || beforeClaim.Match(before))
+	return standardCode.Match(value) || !assigned && (errorCode.Match(value) || beforeCode.Match(before) || beforeClaim.Match(before)) ||
+		(!assigned || l.isKind()) && l.isSecretName(value)
 }

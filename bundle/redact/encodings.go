@@ -19,8 +19,8 @@ var commonEscapers = []func(string) string{
 		return inner(string(b))
 	},
 	func(s string) string { return inner(strconv.Quote(s)) },
-	url.QueryEscape, url.PathEscape, userinfo,
-	lowerEscapes(url.QueryEscape), lowerEscapes(url.PathEscape), lowerEscapes(userinfo),
+	url.QueryEscape, url.PathEscape, userEscape,
+	lowerEscapes(url.QueryEscape), lowerEscapes(url.PathEscape), lowerEscapes(userEscape),
 }
 
 // escapers add the ways of shells, SQL, XML, PHP, Python, systemd and Go's printf.
@@ -39,7 +39,7 @@ var escapers = append(slices.Clip(commonEscapers),
 
 func inner(quotation string) string { return quotation[1 : len(quotation)-1] }
 
-func userinfo(s string) string { return url.User(s).String() }
+func userEscape(s string) string { return url.User(s).String() }
 
 func lowerEscapes(escape func(string) string) func(string) string {
 	return func(s string) string {

@@ -25,7 +25,7 @@ func podVerdicts(b []byte) scalarFunc {
 			return flagValue
 		}
 		if proxySetting(envName(path), n.Value) {
-			return keepChecked
+			return proxyValue
 		}
 		return manifestScalar(path, n)
 	}
@@ -97,9 +97,11 @@ func kubeconfigScalar(path []string, n *yaml.Node) verdict {
 			return dropScalar
 		}
 		return keepChecked
+	case "clusters.cluster.proxy-url":
+		return proxyValue
 	case "apiVersion", "kind", "current-context", "clusters.name", "contexts.name", "users.name", "contexts.context.cluster", "contexts.context.user", "contexts.context.namespace",
 		"clusters.cluster.server", "clusters.cluster.certificate-authority", "clusters.cluster.tls-server-name",
-		"clusters.cluster.insecure-skip-tls-verify", "clusters.cluster.proxy-url",
+		"clusters.cluster.insecure-skip-tls-verify",
 		"users.user.client-certificate", "users.user.exec.apiVersion",
 		"users.user.auth-provider.name":
 		return keepChecked
@@ -288,8 +290,10 @@ func extraEnv(path []string, value string) verdict {
 	switch {
 	case len(path) == 1 && path[0] == "name" && variable([]byte(value)):
 		return keepChecked
-	case len(path) == 2 && path[0] == "value" && (keptEnv(path[1]) || proxySetting(path[1], value)):
+	case len(path) == 2 && path[0] == "value" && keptEnv(path[1]):
 		return keepChecked
+	case len(path) == 2 && path[0] == "value" && proxySetting(path[1], value):
+		return proxyValue
 	}
 	return dropScalar
 }
@@ -329,8 +333,8 @@ func Arguments(b []byte) {
 			Check(value)
 		case keptVariable(trimmed):
 			f.value(value)
-		case proxySetting(string(trimmed), string(bytes.Trim(value, "\"' \r"))):
-			Check(value)
+		case proxyVariable.Match(bytes.TrimPrefix(trimmed, []byte("export "))):
+			maskProxyVariable(bytes.TrimPrefix(trimmed, []byte("export ")), value)
 		case callsSecret(trimmed):
 			mask(value)
 		default:
@@ -358,17 +362,19 @@ var unitKept = map[string]bool{
 // NAME=--flag=value and words with $VARIABLES are taken apart too.
 func argWords(f *flagSet, b []byte) {
 	keepNext, dropNext := false, false
+	var proxyNext []byte // the name of a proxy variable whose value is quoted
 	for i := 0; i < len(b); {
 		if sep(b[i]) {
 			i++
 			continue
 		}
 		start := i
-		for i < len(b) && !sep(b[i]) {
-			i++
-		}
-		w := b[start:i]
+		i = argEnd(b, start)
+		w, proxy := b[start:i], proxyNext
+		proxyNext = nil
 		switch {
+		case proxy != nil:
+			maskProxyVariable(proxy, w)
 		case w[0] == '$' && plainFlag(bytes.Trim(w, "${}")):
 		case dropNext && w[0] != '-':
 			mask(w)
@@ -379,8 +385,10 @@ func argWords(f *flagSet, b []byte) {
 		default:
 			if name, rest, ok := bytes.Cut(w, []byte("=")); ok && variable(name) && keptVariable(name) {
 				f.value(rest)
-			} else if ok && proxySetting(string(name), string(rest)) {
-				Check(rest)
+			} else if ok && proxyVariable.Match(name) {
+				if maskProxyVariable(name, rest); len(rest) == 0 && i+1 < len(b) && b[i] != ' ' && !sep(b[i+1]) {
+					proxyNext = name
+				}
 			} else if ok && variable(name) && len(rest) > 0 && !callsSecret(name) && (rest[0] == '-' || rest[0] == '/') {
 				f.argument(rest)
 			} else if ok && variable(name) && len(rest) == 0 && i < len(b) && (b[i] == '"' || b[i] == '\'') {
@@ -392,6 +400,18 @@ func argWords(f *flagSet, b []byte) {
 		dropNext = SecretFlag(string(w))
 		keepNext = w[0] == '-' && !bytes.Contains(w, []byte("=")) && f.kept(strings.TrimLeft(string(w), "-"))
 	}
+}
+
+// argEnd returns where a word of a command line ends. The credentials of a URL may hold separators.
+func argEnd(b []byte, i int) int {
+	for i < len(b) && !sep(b[i]) {
+		if bytes.HasPrefix(b[i:], []byte("://")) {
+			i = hostAt(b, i)
+		} else {
+			i++
+		}
+	}
+	return i
 }
 
 // variable reports whether a word is the name of a variable: base64 ends with =

@@ -135,6 +135,7 @@ var longFlag = lazyregexp.New(`^[a-z]+(?:-[a-z]+)+$`)
 // same argument, as in "--v=2 --client-secret=X"; those are judged by themselves.
 func (f *flagSet) value(b []byte) {
 	Check(b)
+	maskLabelList(b)
 	if at := anotherFlag(b); at > 0 {
 		argWords(f, b[at:])
 	}

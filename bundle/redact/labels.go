@@ -28,7 +28,7 @@ var (
 const (
 	closing = "[\"'`\\])]{0,2}"
 	// wrapping is what dumps of Go, Python, Rust and Erlang, and errors of validation, put before a quotation.
-	wrapping = `(?:\(string\) \(len=\d+\) |\(?\*?[\w.\[\]]+\)?[({]|\{"value": ?|(?:Invalid|Unsupported|Duplicate) value: |\[\s*|<<|""|[ub$&*])*`
+	wrapping = `(?:\(string\) \(len=\d+\) |\(?\*?[\w.\[\]]+\)?[({]|\{"value": ?|(?:Invalid|Unsupported|Duplicate) value: |\[\s*|<<|""|''|[ub$&*])*`
 	// valueField names the value whose name is in another field.
 	valueField    = `["'<]?(?i:[\w.-]*val(?:ue)?|old|new|from|to|default|current|previous|expected|actual|got|want)["']?[ \t]*[:=>][ \t]*u?`
 	betweenFields = `(?:</\w+>|[-+,;\s\x{a0}])*`
@@ -39,6 +39,10 @@ var links = []link{
 	{after: lazyregexp.New(`^` + closing + `[ \t]*(?:=>|:=|[=:：])[ \t]*` + wrapping + `(["'])`), needs: certain},
 	{after: lazyregexp.New(`^` + closing + `(?:[ \t]*(?:=>|:=|[=：])[ \t]*|:)[\[{]?([^\s"'])`), needs: certain},
 	{after: lazyregexp.New(`^` + closing + `[ \t]*:[ \t]+(\S)`), needs: needs{never, unusual, named, word}},
+	// A scalar of YAML with a tag or an anchor.
+	{after: lazyregexp.New(`^["']?:(?: +(?:!!str|&[\w-]+))+ +(\S)`), needs: likely},
+	// A string of TOML that begins in the next line.
+	{after: lazyregexp.New(`^["']?[ \t]*=[ \t]*(?:'''|""")\\?\r?\n\s*([^\s"'])`), needs: certain},
 	// A setting of YAML or a header, alone in its line.
 	{after: lazyregexp.New(`^:[ \t]+(\S+)\s*(?:\n|$)`), before: lazyregexp.New(`(?:^|\n)[-<> \t]*$`), needs: certain},
 	{after: lazyregexp.New(`^["']?(?: [^<>\n]*)?>(?:<!\[CDATA\[)?([^<\s])`), before: lazyregexp.New(`<(?:\w[^<>]*)?$`), needs: certain},
@@ -99,6 +103,9 @@ func labelled(b []byte, at int, yield func(start, end int, name string)) {
 	}
 	l := label{p, class, p.text[p.at : p.at+end-start], p.at + end - start, yield}
 	l.findAfter()
+	if class == password {
+		l.findTold()
+	}
 	l.findBefore()
 	l.findNearby()
 }

@@ -7,17 +7,17 @@ import (
 )
 
 // nameTriggers are parts of what people and programs call a secret.
-var nameTriggers = slices.Concat(foreignWords, []string{"pass", "pwd", "pw=", "pw:", "pw ", `pw"`, "pw'", "pw(", `pw\`, "otp", "secret", "token", "cred", "psk",
+var nameTriggers = slices.Concat(foreignWords, []string{"pass", "pwd", "pw=", "pw:", "pw ", `pw"`, "pw'", "pw(", "pw는", `pw\`, "otp", "secret", "token", "cred", "psk",
 	"key", "auth", "cookie", "session", "community", "salt", "_pat", "_pin", "-pin", "pin=", "pin:", "pin ", "pin-value", "?code=", "&code=", "license", "hmac",
 	"jwt", "bearer", "login", "logging in", "sas=", " code", "_code", "signature", "mnemonic"})
 
 // foreignWords are a password in other languages.
 var foreignWords = []string{"kennwort", "contraseña", "senha", "wachtwoord", "lösenord", "hasło", "heslo", "пароль", "Пароль",
-	"密码", "密碼", "口令", "パスワード", "비밀번호", "암호"}
+	"密码", "密碼", "口令", "パスワード", "비밀번호", "비번", "패스워드", "암호"}
 
 // passwordName reports whether a name, in lower case, is one of a password.
 func passwordName(name []byte) bool {
-	name = bytes.TrimRight(name, "0123456789_-.")
+	name = bytes.TrimRight(name, "0123456789_-.는은가이はが是为為")
 	for _, s := range []string{"password", "passwords", "passwd", "passphrase", "passcode", "passwort", "kennwort", "pwd", "pw", "otp"} {
 		if bytes.HasSuffix(name, []byte(s)) {
 			return true
@@ -26,7 +26,6 @@ func passwordName(name []byte) bool {
 	if bytes.HasSuffix(name, []byte("pass")) {
 		return !bytes.HasSuffix(name, []byte("bypass")) && !bytes.HasSuffix(name, []byte("compass"))
 	}
-	name = bytes.TrimRight(name, "는은가이はが是为為")
 	return slices.ContainsFunc(foreignWords, func(w string) bool { return bytes.HasSuffix(name, []byte(w)) })
 }
 
@@ -82,7 +81,7 @@ func classOf(b []byte, start, end int) class {
 		return password
 	case ends(harmlessEnds, ""), last == "go", bytes.HasSuffix(own, []byte(".key")) && start > 0 && b[start-1] == '/':
 		return noSecret
-	case string(own) == "pass" && !hasLower(b[end:], " phrase"): // more often a verb
+	case string(own) == "pass" && !hasLower(b[end:], " phrase") && !hasLower(b[end:], " is "): // more often a verb
 		if end < len(b) && b[end] == ' ' && !bytes.HasPrefix(b[end:], []byte(" =")) {
 			return maybe
 		}

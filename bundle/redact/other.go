@@ -4,8 +4,6 @@ import (
 	"strings"
 
 	"go.yaml.in/yaml/v3"
-
-	"coldplane/internal/text/lazyregexp"
 )
 
 // OtherConfig masks an AdmissionConfiguration, a scheduler's configuration, an audit policy or
@@ -36,24 +34,4 @@ func otherScalar(path []string, n *yaml.Node) verdict {
 // identifies reports the fields that say what a document is.
 func identifies(path []string) bool {
 	return containsField("apiVersion kind metadata.name metadata.namespace", strings.Join(path, "."))
-}
-
-const proxyHost = `(?:[\w.-]+|\[[0-9a-fA-F:]+\])`
-
-var (
-	// A bare word could as well be a secret: an address has a scheme or a port.
-	proxyAddress = lazyregexp.New(`^(?:(?:https?|socks5h?)://` + proxyHost + `(?::\d+)?|` + proxyHost + `:\d+)/?$`)
-	hostList     = lazyregexp.New(`^[\w.:/*\[\]-]*(?:, ?[\w.:/*\[\]-]*)*$`)
-)
-
-// proxySetting reports a proxy variable whose value is only hosts and addresses. A proxy's URL
-// with a user is not.
-func proxySetting(name, value string) bool {
-	switch strings.ToUpper(name) {
-	case "HTTP_PROXY", "HTTPS_PROXY":
-		return proxyAddress.MatchString(value) && !looksRandom([]byte(value))
-	case "NO_PROXY":
-		return hostList.MatchString(value) && !looksRandom([]byte(value))
-	}
-	return false
 }

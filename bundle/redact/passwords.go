@@ -49,15 +49,17 @@ func wordy(b []byte) bool {
 // Named returns copies of the passwords and tokens that a text names as such.
 func Named(b []byte) (secrets [][]byte) {
 	const most = 1000
-	findShapes(b, false, func(start, end int, shape string) {
+	found := func(start, end int, shape string) {
 		secret := bytes.Trim(b[start:end], whiteSpace+`"'`)
 		if shape == "url-user" {
 			secret = secret[bytes.IndexByte(secret, ':')+1:]
 		}
-		if len(secret) <= longestSecret && shape != "secret-data" && shape != "nearby" && len(secrets) < most {
+		if len(secret) <= longestSecret && shape != "secret-data" && shape != "nearby" && shape != "variable" && len(secrets) < most {
 			secrets = append(secrets, bytes.Clone(secret))
 		}
-	})
+	}
+	findShapes(b, false, found)
+	serverAccounts(b, found)
 	return secrets
 }
 

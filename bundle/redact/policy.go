@@ -117,9 +117,9 @@ func metadata(l Level) compiled {
 	}
 	labels := number(reflect.TypeFor[metav1.ObjectMeta](), "labels")
 	annotations := number(reflect.TypeFor[metav1.ObjectMeta](), "annotations")
-	c.proto.SetField(labels, &kubevalue.Policy{Action: kubevalue.MapKeys, MapValue: func([]byte) *kubevalue.Policy { return keepText }})
+	c.proto.SetField(labels, &kubevalue.Policy{Action: kubevalue.MapKeys, MapValue: labelValue})
 	c.proto.SetField(annotations, &kubevalue.Policy{Action: kubevalue.MapKeys, MapValue: keepValue})
-	c.json.Fields["labels"] = &kubevalue.JSONPolicy{Keep: true}
+	c.json.Fields["labels"] = &kubevalue.JSONPolicy{Any: jsonLabel}
 	c.json.Fields["annotations"] = &kubevalue.JSONPolicy{Any: keepJSON}
 	return c
 }
@@ -142,6 +142,8 @@ func compile(k kindPolicy, e edits) compiled {
 		case keys:
 			leaf = &kubevalue.Policy{Action: kubevalue.MapKeys}
 			jleaf = nil
+		case edit == "" && holdsLabels(names[len(names)-1]):
+			jleaf = &kubevalue.JSONPolicy{Any: jsonLabel}
 		case edit == "pem":
 			jleaf = &kubevalue.JSONPolicy{Keep: true, Edit: inBase64(soundPEM)}
 		case e[edit] != nil:
@@ -181,7 +183,7 @@ func setProto(p *kubevalue.Policy, t reflect.Type, names []string, leaf *kubeval
 	}
 	last := f[len(f)-1]
 	if len(names) == 1 {
-		p.SetField(last, narrowed(*leaf, sub))
+		p.SetField(last, withoutSecretLabels(narrowed(*leaf, sub), names[0], sub))
 		return
 	}
 	setProto(descend(p, last), sub, names[1:], leaf)

@@ -55,6 +55,9 @@ func (r *Redactor) Learn(secret []byte) {
 	defer r.mu.Unlock()
 	text := string(secret)
 	readings := []string{text, strings.ReplaceAll(text, "''", "'")}
+	if unit, err := url.PathUnescape(strings.ReplaceAll(text, "%%", "%")); err == nil && strings.Contains(text, "%%") { // systemd doubles the sign
+		readings = append(readings, strings.ReplaceAll(text, "%%", "%"), unit)
+	}
 	inJSON(func(b []byte) { readings = append(readings, string(b)) })(bytes.Clone(secret))
 	if decoded, err := url.PathUnescape(text); err == nil {
 		if readings = append(readings, decoded); !distinctive([]byte(decoded)) {

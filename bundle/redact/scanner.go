@@ -180,7 +180,7 @@ func alarming(text []byte, yield func(secret []byte, shape string)) {
 func settle(text []byte) {
 	for again := true; again; {
 		again = false
-		alarming(text, func(secret []byte, _ string) { mask(secret); again = true })
+		alarming(text, func(secret []byte, _ string) { maskText(secret); again = true })
 	}
 }
 

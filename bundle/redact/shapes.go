@@ -125,12 +125,8 @@ var shapes = []shape{
 		}},
 	{name: "bearer", alarm: true, atOnce: true, triggers: []string{"bearer"}, re: lazyregexp.New(`(?i)^bearer[ :="'\\]+([A-Za-z0-9._~+/=-]{8,})`), group: 1,
 		keep: func(_, s []byte) bool { return !digitOrLong(s) }},
-	{name: "url-user", alarm: true, atOnce: true, triggers: []string{"://"}, re: lazyregexp.New(`^://([^/\x00- @"'<>\\:]*(?::[^/\x00- "'<>\\]*)?)@`), group: 1,
-		may: func(b []byte) bool {
-			i := bytes.IndexAny(b[len("://"):], "@/\"'<>\\ \t\r\n\f")
-			return i > 0 && b[len("://")+i] == '@'
-		},
-		keep: func(_, s []byte) bool { return len(s) == 0 }},
+	{name: "url-user", alarm: true, triggers: []string{"://"}, find: urlUser},
+	{name: "url-user", triggers: []string{"_proxy", "proxy-url"}, find: proxyUser},
 	{name: "aws-key", alarm: true, cased: true, triggers: []string{"AKIA", "ASIA"}, re: lazyregexp.New(`\b(?:AKIA|ASIA)[A-Z0-9]{16}\b`)},
 	{name: "registry-auth", alarm: true, atOnce: true, triggers: []string{`"auth\`, `"auth"`, `"identitytoken`, `"registrytoken`},
 		re: lazyregexp.New(`(?i)^"(?:auth|identitytoken|registrytoken)\\*"\s*:\s*\\*"([^"\\]{4,})`), group: 1,
@@ -140,12 +136,11 @@ var shapes = []shape{
 	{name: "query", alarm: true, triggers: []string{"token=", "secret=", "password=", "passwd=", "signature=", "sig=", "apikey=", "api_key=", "api-key="}, find: secretParam},
 	{name: "option", triggers: idiomTriggers(), find: inIdiom},
 	{name: "labelled", triggers: nameTriggers, find: labelled},
-	{name: "url-user", triggers: []string{"://"}, find: urlPassword},
+	{name: "account", triggers: []string{"://"}, find: cutURLPassword},
 	{name: "vendor-token", cased: true, triggers: prefixes, find: prefixed},
 	// The token of k3s and RKE2, its hash in the name of their bootstrap key, and a MySQL datastore.
 	{name: "vendor-token", cased: true, atOnce: true, triggers: []string{"K10"}, re: lazyregexp.New(`^K10[0-9a-f]{64}::([^\s"'\\]+)`), group: 1},
 	{name: "token-hash", atOnce: true, triggers: []string{"/bootstrap/"}, re: lazyregexp.New(`^/bootstrap/([0-9a-f]{12})\b`), group: 1},
-	{name: "account", triggers: []string{"_proxy"}, re: lazyregexp.New(`(?i)_proxy\\?["']?[=:] ?\\?["']?([\w.%-]+:[^\s/]\S*)@`), group: 1}, // Go takes it without a scheme
 	{name: "account", triggers: []string{"@tcp(", "@unix("}, re: lazyregexp.New(`\w:([^\s/]\S*)@(?:tcp|unix)\(`), group: 1},
 	{name: "cookie", triggers: []string{"cookie"}, re: lazyregexp.New(`(?i)cookies?\\*["']?\s*[:=]\s*[\[\\"']*([\w.%-]+=(?:[^"'\n]|["']\w)*)`), group: 1},
 	hook,
@@ -165,6 +160,7 @@ var shapes = []shape{
 	{name: "labelled", triggers: []string{"certificate key:"}, twoLines: true, re: lazyregexp.New(`(?s)certificate key:.*?([0-9a-fx]{64})`), group: 1},
 	// The kubelet prints a container that it cannot start; variables stay no more there than in a manifest.
 	{name: "name-value", triggers: []string{"envvar{name:"}, atOnce: true, re: lazyregexp.New(`^EnvVar\{Name:[^,{]*,Value:((?:[^{]|\{[^N])*?),ValueFrom:`), group: 1},
+	{name: "variable", cased: true, triggers: []string{"Environment:", "env:", `env": [`, `envs": [`, `Env": [`}, find: printedVariables},
 	{name: "private-key", cased: true, triggers: []string{"PRIVATE+KEY", "PRIVATE%20KEY"}, atOnce: true, re: lazyregexp.New(`^PRIVATE(?:\+|%20)KEY-----([\w%/+=]+)`), group: 1},
 	{name: "vendor-token", cased: true, triggers: []string{"8Q~", "7Q~"}, re: lazyregexp.New(`[\w~.-]{3}\dQ~[\w~.-]{31,34}`)}, // of Microsoft Entra
 	{name: "vendor-token", atOnce: true, triggers: []string{".atlasv1."}, re: lazyregexp.New(`^\.atlasv1\.([\w=-]{20,})`), group: 1},

@@ -35,9 +35,18 @@ func Text(b []byte) map[string]int {
 		}
 		count(name)
 	}
+	findInOrder(b, overwrite)
+	if counts != nil {
+		settle(b)
+	}
+	return counts
+}
+
+// findInOrder is find for all shapes, for a yield that overwrites.
+func findInOrder(b []byte, overwrite func(start, end int, name string)) {
 	var last []func()
 	find(b, false, func(start, end int, name string) {
-		if namesSecret(b, start, end) { // the word after a flag without a value may be the name of the next secret
+		if mayNameNext(b, start, end, name) {
 			last = append(last, func() { overwrite(start, end, name) })
 		} else {
 			overwrite(start, end, name)
@@ -46,10 +55,15 @@ func Text(b []byte) map[string]int {
 	for _, f := range last {
 		f()
 	}
-	if counts != nil {
-		settle(b)
+}
+
+// mayNameNext reports a secret that is overwritten last, because it may tell of another. The word after a flag without
+// a value may be the name of the next secret, and what reads as credentials may be a path whose key has an @.
+func mayNameNext(b []byte, start, end int, shape string) bool {
+	if shape == "url-user" {
+		return bytes.ContainsAny(b[start:end], "/?")
 	}
-	return counts
+	return namesSecret(b, start, end)
 }
 
 // namesSecret reports that a value begins with a word that is the name of a secret.
@@ -93,17 +107,13 @@ func Check(b []byte) bool {
 	}
 	found := func(start, end int, _ string) {
 		if !Masked(b[start:end]) {
-			mask(b[start:end])
+			maskText(b[start:end])
 			hit = true
 		}
 	}
 	find(b, true, found)
 	addresses(b, found)
-	accounts(b, func(start, end int, name string) {
-		if bytes.IndexByte(b[end:], '/') > 0 { // at a registry: users in certificates have an @ too
-			found(start, end, name)
-		}
-	})
+	serverAccounts(b, found)
 	return hit
 }
 

@@ -20,7 +20,7 @@ func urlKeys(b []byte, at int, yield func(start, end int, name string)) {
 		return
 	}
 	const longest = 2048
-	host := at + len("://")
+	host := hostAt(b, at)
 	end := urlEnd(b[:min(len(b), host+longest)], host)
 	if i := bytes.IndexAny(b[host:end], ",)}"); i >= 0 { // the next field of a dump
 		end = host + i

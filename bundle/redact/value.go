@@ -387,20 +387,3 @@ func firstType(b []byte) (t jsonType, ok bool) {
 	}
 	return jsonType{string(version), string(kind)}, true
 }
-
-// maskURL keeps scheme, host and port of a URL.
-func maskURL(b []byte) {
-	i := bytes.Index(b, []byte("://"))
-	if i < 0 {
-		mask(b)
-		return
-	}
-	rest := b[i+3:]
-	if j := bytes.IndexAny(rest, "/?#"); j >= 0 {
-		mask(rest[j:])
-		rest = rest[:j]
-	}
-	if j := bytes.LastIndexByte(rest, '@'); j >= 0 {
-		mask(rest[:j])
-	}
-}

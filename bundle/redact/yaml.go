@@ -34,6 +34,8 @@ const (
 	argScalar                     // one argument of a command: by the flags' list
 	passedScalar                  // a flag without its dashes
 	flagValue                     // the value of a flag that is kept
+	proxyValue                    // the value of a proxySetting
+	labelScalar                   // the value of a label whose key calls it a secret
 	configText                    // a text that is YAML itself, taken apart the same way
 	keepChecked                   // stays unless it has a secret's shape
 	apartScalar                   // masked, and still unlike its neighbours
@@ -175,7 +177,11 @@ func (y *yamlMasker) node(path []string, n *yaml.Node, depth int) {
 			y.node(sub, v, depth+1)
 		}
 	case yaml.ScalarNode:
-		y.scalar(n, y.f(path, n))
+		v := y.f(path, n)
+		if v == keepChecked && scalarLabel(path) {
+			v = labelScalar
+		}
+		y.scalar(n, v)
 	}
 }
 
@@ -244,6 +250,10 @@ func (y *yamlMasker) treat(text []byte, v verdict) {
 		y.flags.passed(text)
 	case flagValue:
 		y.flags.value(text)
+	case proxyValue:
+		maskProxy(text)
+	case labelScalar:
+		maskLabelValue(text)
 	case keepChecked:
 		Check(text)
 	case configText:

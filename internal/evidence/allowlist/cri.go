@@ -2,6 +2,7 @@ package allowlist
 
 import (
 	"encoding/json"
+	"maps"
 	"strings"
 	"time"
 
@@ -16,6 +17,15 @@ func Annotations(a map[string]string) map[string]string {
 		if strings.HasPrefix(k, "io.kubernetes.container.") || strings.HasPrefix(k, "io.kubernetes.pod.") || strings.HasPrefix(k, "kubernetes.io/config.") {
 			out[k] = redact.String(v)
 		}
+	}
+	return out
+}
+
+// Labels returns those of a pod or a container, without the values whose keys call them secrets.
+func Labels(labels map[string]string) map[string]string {
+	out := maps.Clone(labels)
+	for key, value := range out {
+		out[key] = redact.Label(key, value)
 	}
 	return out
 }
@@ -101,7 +111,7 @@ func Inspection(r *runtimev1.ContainerStatusResponse, secrets *redact.Redactor) 
 			"state": st.GetState().String(), "createdAt": at(st.GetCreatedAt()), "startedAt": at(st.GetStartedAt()), "finishedAt": at(st.GetFinishedAt()),
 			"exitCode": st.GetExitCode(), "image": map[string]any{"image": st.GetImage().GetImage(), "userSpecifiedImage": st.GetImage().GetUserSpecifiedImage()},
 			"imageRef": st.GetImageRef(), "reason": st.GetReason(), "message": secrets.String(st.GetMessage()), "logPath": st.GetLogPath(),
-			"labels": st.GetLabels(), "annotations": Annotations(st.GetAnnotations()), "mounts": mounts,
+			"labels": Labels(st.GetLabels()), "annotations": Annotations(st.GetAnnotations()), "mounts": mounts,
 		},
 		"info": map[string]any{
 			"pid": info.PID, "sandboxID": info.SandboxID,

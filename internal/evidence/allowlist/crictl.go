@@ -43,7 +43,7 @@ func savedContainers(b []byte) (any, error) {
 	var ps runtimev1.ListContainersResponse
 	return reencode(b, &ps, func() {
 		for _, c := range ps.Containers {
-			c.Annotations = Annotations(c.Annotations)
+			c.Labels, c.Annotations = Labels(c.Labels), Annotations(c.Annotations)
 		}
 	})
 }
@@ -52,7 +52,7 @@ func savedSandboxes(b []byte) (any, error) {
 	var pods runtimev1.ListPodSandboxResponse
 	return reencode(b, &pods, func() {
 		for _, p := range pods.Items {
-			p.Annotations = Annotations(p.Annotations)
+			p.Labels, p.Annotations = Labels(p.Labels), Annotations(p.Annotations)
 		}
 	})
 }

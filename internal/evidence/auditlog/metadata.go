@@ -24,13 +24,13 @@ const (
 // from an Event's fields, so nothing is kept because it was not recognized.
 type Rewriter struct {
 	seed   maphash.Seed
-	agents map[string]string
+	agents Agents
 	b      []byte
 }
 
 // NewRewriter returns a Rewriter for all logs of one node.
 func NewRewriter() *Rewriter {
-	return &Rewriter{seed: maphash.MakeSeed(), agents: map[string]string{}}
+	return &Rewriter{seed: maphash.MakeSeed()}
 }
 
 // Line returns an event as one line of JSON, valid until the next call. It returns nil in
@@ -53,7 +53,7 @@ func (w *Rewriter) Line(e *Event) []byte {
 		a, err := netip.ParseAddr(s)
 		return err != nil || a.Zone() != ""
 	}))
-	w.text("userAgent", w.agent(e.UserAgent))
+	w.text("userAgent", w.agents.Mask(e.UserAgent))
 	w.object("objectRef", func() {
 		w.text("resource", e.Resource)
 		w.text("namespace", e.Namespace)
@@ -93,26 +93,18 @@ func (w *Rewriter) Line(e *Event) []byte {
 
 var release = lazyregexp.New(`^\d{1,2}\.\d{1,3}$`)
 
+// IsUUID reports an ID of the form that the server gives a request.
+func IsUUID(id string) bool {
+	return len(id) == 36 && strings.Count(id, "-") == 4 && strings.Trim(id, "0123456789abcdef-") == ""
+}
+
 // id keeps the UUID that the server gives a request. What a client sent in its place could
 // be anything, and becomes a number that still matches the request's stages.
 func (w *Rewriter) id(id string) string {
-	if id == "" || len(id) == 36 && strings.Count(id, "-") == 4 && strings.Trim(id, "0123456789abcdef-") == "" {
+	if id == "" || IsUUID(id) {
 		return id
 	}
 	return fmt.Sprintf("%016x", maphash.String(w.seed, id))
-}
-
-// agent treats a user agent as free text.
-func (w *Rewriter) agent(s string) string {
-	masked, ok := w.agents[s]
-	if !ok {
-		if len(w.agents) >= 1024 {
-			clear(w.agents)
-		}
-		masked = redact.String(s)
-		w.agents[strings.Clone(s)] = masked
-	}
-	return masked
 }
 
 func (w *Rewriter) key(key string) {

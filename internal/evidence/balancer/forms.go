@@ -8,6 +8,7 @@ import (
 
 	"coldplane/bundle/redact"
 	"coldplane/internal/text/lazyregexp"
+	"coldplane/internal/text/userinfo"
 )
 
 // A form returns what is kept of a value.
@@ -24,7 +25,7 @@ var (
 	plainWord  = lazyregexp.New(`^(?:[A-Z]?[a-z]*\d{0,5}[a-z]*\d{0,3}|[A-Z]*\d{0,5}[A-Z]*|[A-Z]?[a-z]{2,}(?:[A-Z][a-z]{2,}|[A-Z]{2,3}){1,2}\d{0,2})$`)
 	healthPath = lazyregexp.New(`/(?:healthz|readyz|livez)`)
 	hostPort   = lazyregexp.New(`^((?:ipv|tcp|quic)[46]@)?(.*?)(:\d{1,5}(?:-\d{1,5})?)?$`)
-	proxyURL   = lazyregexp.New(`^((?:http|grpc)s?://)(?:[^/?#]*@)?([^/?#$@]*)[^@]*$`)
+	proxyURL   = lazyregexp.New(`^((?:http|grpc)s?://)([^/?#$@]*)[^@]*$`)
 
 	number = matching(`-?\d{1,7}(?:\.\d{1,3})?(?:[um]s|[smhd])?`) // or a duration
 	status = matching(`[1-5]\d\d(?:[,-][1-5]\d\d){0,4}`)
@@ -87,7 +88,7 @@ func addresses(value string, aliases Aliases) string {
 
 // upstream is an address, or a URL without its account, path and query.
 func upstream(value string, aliases Aliases) string {
-	if m := proxyURL.FindStringSubmatch(value); m != nil {
+	if m := proxyURL.FindStringSubmatch(userinfo.Strip(value)); m != nil {
 		return m[1] + keepIf(m[2] != "", addresses(m[2], aliases))
 	}
 	return keepIf(!strings.Contains(value, "/"), addresses(value, aliases))

@@ -8,6 +8,7 @@ import (
 	"coldplane/bundle"
 	"coldplane/bundle/archive"
 	"coldplane/bundle/redact"
+	"coldplane/internal/text/userinfo"
 )
 
 // Unknown stands for a masked value. It has the form of a container's variable, which is the
@@ -46,7 +47,17 @@ func Value(s string) string {
 
 // Possibly reports whether a value of a file may have been masked. Unlike ValueIn, it also suspects 111 and x1.11, so it is for those who would refuse a value.
 func Possibly(f *bundle.File, s string) bool {
-	return strings.Contains(ValueIn(f, s), Unknown) || In(f) && redact.Masked([]byte(s))
+	return strings.Contains(ValueIn(f, s), Unknown) || In(f) && (redact.Masked([]byte(s)) || Credentials(s))
+}
+
+// Credentials reports a text with a URL whose credentials were overwritten.
+func Credentials(s string) bool {
+	for start, end := range userinfo.All([]byte(s)) {
+		if overwritten(s[start:end]) {
+			return true
+		}
+	}
+	return false
 }
 
 // TakenOut reports a value that the collector or a sender has replaced, whatever file it is in.

@@ -22,6 +22,7 @@ import (
 
 	"coldplane/bundle"
 	"coldplane/internal/evidence/auditlog"
+	"coldplane/internal/evidence/layout"
 )
 
 // A Trail is audit logs, the oldest first.
@@ -83,7 +84,7 @@ func (l log) last(ctx context.Context) time.Time {
 	return auditlog.Last(ctx, c, c.Size())
 }
 
-// A Request is one request to an API server.
+// A Request is one request to an API server. The secrets in its user agent are overwritten.
 type Request struct {
 	auditlog.Event
 	file *bundle.File
@@ -185,9 +186,9 @@ func (t *Trail) events(ctx context.Context, i int, cov *Coverage) iter.Seq[*audi
 			return
 		}
 		defer c.Close()
-		stopped := false
+		stopped, agents := false, auditlog.Agents{Redactor: layout.Redactor(l.file.Node)}
 		stats, err := auditlog.Scan(ctx, bundle.Reader(c), func(e *auditlog.Event) bool {
-			e.File = i
+			e.File, e.UserAgent = i, agents.Mask(e.UserAgent)
 			stopped = !yield(e)
 			return !stopped
 		})

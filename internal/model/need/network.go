@@ -13,19 +13,20 @@ import (
 	"coldplane/bundle/hostfacts"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/syserr"
+	"coldplane/internal/text/userinfo"
 	"coldplane/report"
 )
 
 // addressOf returns host:port of a URL or the path of a Unix socket, and "" for any other text.
 func addressOf(url string) string {
-	scheme, rest, ok := strings.Cut(url, "://")
+	scheme, rest, ok := strings.Cut(userinfo.Strip(url), "://")
 	if scheme == "unix" || !ok && strings.HasSuffix(url, ".sock") {
 		return socketPath(cmp.Or(rest, url))
 	} else if !ok {
 		return ""
 	}
 	host, _, _ := strings.Cut(rest, "/")
-	return syserr.WithPort(host[strings.LastIndex(host, "@")+1:], url)
+	return syserr.WithPort(host, url)
 }
 
 // socketPath resolves the link that every distribution has from /var/run to /run.

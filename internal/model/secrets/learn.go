@@ -49,7 +49,7 @@ func (l *learner) document(d *yamldoc.Doc, r maskFunc) {
 // pod reads the parts of a mirror pod that come from its manifest.
 func (l *learner) pod(p *corev1.Pod) {
 	manifest := corev1.Pod{Spec: p.Spec}
-	manifest.Annotations = p.Annotations
+	manifest.Labels, manifest.Annotations = p.Labels, p.Annotations
 	if text, err := json.Marshal(manifest); err == nil && !l.pods[sha256.Sum256(text)] {
 		l.pods[sha256.Sum256(text)] = true
 		l.json(text, redaction.Manifest.Mask)

@@ -8,6 +8,7 @@ import (
 	"coldplane/bundle/redact"
 	"coldplane/internal/evidence/masked"
 	"coldplane/internal/text/msg"
+	"coldplane/internal/text/userinfo"
 	"coldplane/report"
 )
 
@@ -133,16 +134,22 @@ func (m masker) byForm(text string) string {
 	if strings.Contains(text, "EnvVar{") { // a container's masked addresses and numbers look real
 		text = string(redact.Display([]byte(text)))
 	}
+	out := text
 	if b := []byte(text); m.raw && redact.Check(b) {
-		return strings.ReplaceAll(string(b), "$(xxxxxx)", masked.Unknown) // which it takes for the user of a URL
+		out = string(b)
+	} else if strings.Contains(text, "@") { // bundles of earlier releases kept some passwords
+		out = redact.URLCredentials(text)
 	}
-	return text
+	if out == text {
+		return text
+	}
+	return strings.ReplaceAll(out, "$(xxxxxx)", masked.Unknown) // which was taken for the user of a URL
 }
 
 // withoutCommands returns a step or an edit without what would hold a mask, or nil if it can stay as it is.
 func (m masker) withoutCommands(x any) any {
 	secret := func(command string) bool {
-		return strings.Contains(command, masked.Unknown) || m.mask(command, nil) != command
+		return strings.Contains(command, masked.Unknown) || m.mask(command, nil) != command || userinfo.Strip(command) != command
 	}
 	explain := func(text string) string {
 		return m.messages.Render(msg.Sentences(msg.Plain(text), msg.Text("A command is left out, because it may hold a secret. Take the value from the file on the node.")))

@@ -10,6 +10,7 @@ import (
 
 	"coldplane/internal/text/gist"
 	"coldplane/internal/text/lazyregexp"
+	"coldplane/internal/text/userinfo"
 	"coldplane/report"
 )
 
@@ -106,7 +107,7 @@ type Error struct {
 const hostPort = `\[[0-9a-fA-F:.]+\](?::\d+)?|[\w.-]+(?::\d+)?`
 
 var (
-	requested = newPattern(`(?:Get|Head|Post|Put|Patch|Delete) "?(https?://(?:[^/@" ]*@)?(` + hostPort + `)[^"? ]*)`)
+	requested = newPattern(`(?:Get|Head|Post|Put|Patch|Delete) "?(https?://(` + hostPort + `)[^"? ]*)`)
 	channel   = newPattern(`(?:Addr: "|etcd-endpoints://\w*/)(` + hostPort + `)`)
 	dialed    = lazyregexp.New(`(?:dial tcp[46]? |Addr: "|\d->)(\[[0-9a-fA-F:.]+\]:\d+|[\w.-]+:\d+)`)
 	bound     = newPattern(`listen tcp[46]? (\S*:\d+)`)
@@ -121,7 +122,7 @@ var (
 func Parse(text string) Error {
 	text = Unquote(text)
 	e := Error{Kind: Classify(text), Dialed: Dialed(text), Relayed: relayed.in(text)}
-	if m := requested.groups(text); m != nil {
+	if m := requested.groups(userinfo.Strip(text)); m != nil {
 		e.URL, e.Server = m[1], WithPort(m[2], m[1])
 	}
 	e.Server = cmp.Or(e.Server, group(socket, text), group(channel, text), e.Dialed, group(lookedUp, text))

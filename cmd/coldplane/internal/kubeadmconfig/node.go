@@ -21,6 +21,7 @@ import (
 	"coldplane/cmd/coldplane/internal/kubeadmconfig/kubeadmmerge"
 	"coldplane/internal/model/patchdir"
 	"coldplane/internal/model/runtimes"
+	"coldplane/internal/text/userinfo"
 )
 
 // A Node is a control plane node, whose files imply kubeadm's configuration.
@@ -163,7 +164,7 @@ func (n Node) rebuilt() map[string]any {
 // local reports an etcd URL that kubeadm writes for stacked etcd. Other addresses of 127/8
 // are chosen on purpose.
 func local(server string) bool {
-	u, err := url.Parse(server)
+	u, err := userinfo.Parse(server)
 	return err == nil && slices.Contains([]string{"127.0.0.1", "::1", "localhost"}, u.Hostname())
 }
 

@@ -100,10 +100,10 @@ type request struct {
 
 func newRequest(r *audittrail.Request) *request {
 	return &request{
-		Time: r.Time, Node: r.Node(), User: r.User, Impersonated: r.Impersonated, Groups: r.Groups, Verb: r.Verb,
-		Group: r.Group, Version: r.Version, Resource: r.Resource, Subresource: r.Subresource, Namespace: r.Namespace, Name: r.Name,
-		URI: r.SafeURI(), Code: r.Code, DryRun: r.DryRun, Deprecated: r.Deprecated, RemovedRelease: r.RemovedRelease,
-		UserAgent: r.UserAgent, SourceIPs: r.SourceIPs, ID: r.ID, File: r.Ref().Path, Line: r.Line, event: &r.Event,
+		Time: r.Time, Node: r.Node(), User: checked(r.User), Impersonated: checked(r.Impersonated), Groups: checkedAll(r.Groups), Verb: r.Verb,
+		Group: r.Group, Version: r.Version, Resource: r.Resource, Subresource: r.Subresource, Namespace: checked(r.Namespace), Name: checked(r.Name),
+		URI: checkedURI(r.SafeURI()), Code: r.Code, DryRun: r.DryRun, Deprecated: r.Deprecated, RemovedRelease: r.RemovedRelease,
+		UserAgent: r.UserAgent, SourceIPs: r.SourceIPs, ID: maskedID(r.ID), File: r.Ref().Path, Line: r.Line, event: &r.Event,
 	}
 }
 
@@ -147,7 +147,7 @@ func resourceOf(e *auditlog.Event) string {
 	name := e.Resource
 	if name == "" {
 		name, _, _ = strings.Cut(e.SafeURI(), "?")
-		return name
+		return checked(name)
 	}
 	if e.Group != "" {
 		name += "." + e.Group

@@ -58,6 +58,9 @@ func Top(ctx context.Context, w io.Writer, t *audittrail.Trail, f *Filter, by st
 		csv:  []string{by, "requests", "writes", "errors", "first", "last"},
 	})
 	for _, r := range sorted {
+		if by != "agent" { // which is masked already
+			r.Key = checked(r.Key)
+		}
 		r.share = float64(r.Requests) / float64(sum.Matched)
 		out.row(r)
 	}
