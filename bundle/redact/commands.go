@@ -66,7 +66,8 @@ var idioms = []idiom{
 	newIdiom("invalid port ", word, `://(?:[\w%-]*|[A-Za-z][^\s"/:]*):([^\n@]*?)"?: invalid port `),
 	newIdiom("invalid port ", word, `://(?:[\w%-]*|[A-Za-z][^\s"/:]*):[^\n]*?: invalid port ":([^\n]*?)" after host`),
 	newIdiom("invalid port |invalid url escape |invalid character |invalid userinfo", word, `\bparse "\w+://[^\s"]*@([^\s"@.\[]+)": (?:net/url: )?invalid `), // it is cut at a #
-	newIdiom("invalid url escape ", word, `://[^\n]*@[^\n]*: invalid URL escape "(%[^\n]*?)"`),
+	newIdiom("invalid url escape ", word, `\bparse "\w+://[^\s"/]*:\d+[/?]([^\s"@]*)": invalid URL escape `),
+	newIdiom("invalid url escape ", word, `://[^\s"/]*:[^\n]*: invalid URL escape "(%[^\n]*?)"`),
 	newIdiom("invalid port ", named, `invalid port ":([^\n]*?)" after host`),
 	newIdiom("for network '|unknown network ", word, `(?:network '?|\bdial )[\w.-]+:([^\s']+)`),
 }

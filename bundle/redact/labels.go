@@ -92,6 +92,9 @@ func labelled(b []byte, at int, yield func(start, end int, name string)) {
 			start += n - 1
 		}
 	}
+	if i := bytes.IndexFunc(b[at:max(at, end)], func(r rune) bool { return r < 0x80 }); i >= len("암호") && letter(b[at+i]) { // these scripts need no blank before the value
+		end = at + i
+	}
 	class := classOf(b, start, end)
 	if class == noSecret || end < len(b) && b[end] == '/' && (class == maybe || b[end-1] == 's') || class == maybe && !mayHaveValue(b[start:end], b[end:]) {
 		return

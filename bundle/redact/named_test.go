@@ -23,6 +23,8 @@ systemctl restart etcd # sudo pw is «maplestoat»
 systemctl restart etcd # root pw «maplestoat»
 비밀번호는 «maplestoat» 입니다.
 root 패스워드는 «maplestoat»입니다
+비밀번호는«maplestoat»입니다
+비밀번호가 «maplestoat» 입니다
 비번 «maplestoat»
 pw는 «maplestoat» 이에요
 the password is incorrect
@@ -34,6 +36,7 @@ enter the password to continue
 `) {
 		overwrites(t, asLog, line)
 	}
+	overwrites(t, asLog, "the password is\n«maplestoat»\n")
 }
 
 func TestPrintedEnvironments(t *testing.T) {

@@ -45,6 +45,9 @@ func proxyCredentials(url []byte) (start, end int) {
 func maskProxy(value []byte) {
 	start, end := proxyCredentials(value)
 	mask(value[start:end])
+	if start == 0 { // without a scheme, Check would take a ? in the password for a query
+		value = value[end:]
+	}
 	Check(value)
 }
 

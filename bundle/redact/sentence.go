@@ -13,12 +13,14 @@ import (
 
 var (
 	// copula leads from the name to the word: " is ", " for root was ", " has been reset to ".
-	copula = lazyregexp.New(`^(?: (?:for|of|on|to|at)(?: [^\s,;:]+){1,4}?)?(?:(?: (?:is|was|will be|should be|has been)|'s):?(?: (?:now|still|just))?(?: (?:set|reset|changed) to)?| (?:set|reset|changed) to)[ \t]+`)
+	copula = lazyregexp.New(`^(?: (?:for|of|on|to|at)(?: [^\s,;:]+){1,4}?)?(?:(?: (?:is|was|will be|should be|has been)|'s):?(?: (?:now|still|just))?(?: (?:set|reset|changed) to)?| (?:set|reset|changed) to)\s+`)
 	// changed ends where the name begins in "I set the root password to".
-	changed   = lazyregexp.New(`(?i)\b(?:set|reset|changed?)(?: \S+){0,3} $`)
-	toValue   = lazyregexp.New(`^ to `)
-	blanks    = lazyregexp.New(`^[ \t]+`)
-	plainText = lazyregexp.New("^[\"'`*]{0,2}([A-Za-z][^\\s\"'`*,;\\x{80}-\\x{10ffff}]*[A-Za-z0-9])")
+	changed = lazyregexp.New(`(?i)\b(?:set|reset|changed?)(?: \S+){0,3} $`)
+	toValue = lazyregexp.New(`^ to `)
+	blanks  = lazyregexp.New(`^[ \t]*`)
+	// koreanCopula follows the word in a sentence whose subject is the name.
+	koreanCopula = lazyregexp.New(`^[ \t]*\S+? ?(?:입니다|이에요|예요|이다|임)`)
+	plainText    = lazyregexp.New("^[\"'`*]{0,2}([A-Za-z][^\\s\"'`*,;\\x{80}-\\x{10ffff}]*[A-Za-z0-9])")
 	// participle is followed by the rest of its sentence: "stored in", "being used".
 	participle = lazyregexp.New(`^[a-z]+(?:ed|ing|ly|ble) \w`)
 
@@ -38,7 +40,7 @@ func (l *label) findTold() {
 	case changed.Match(l.text[max(0, l.at-60):l.at]):
 		at = l.follow(toValue, l.end)
 	case bytes.HasSuffix(l.name, []byte("는")), bytes.HasSuffix(l.name, []byte("은")), bytes.EqualFold(l.name, []byte("pw")),
-		slices.Contains(foreignWords, string(l.name)) && l.name[0] >= 0x80:
+		l.name[0] >= 0x80 && (slices.Contains(foreignWords, string(l.name)) || l.follow(koreanCopula, l.end) >= 0):
 		at = l.follow(blanks, l.end)
 	}
 	if at < 0 {

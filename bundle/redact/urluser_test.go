@@ -29,7 +29,6 @@ var urlPlaces = []struct {
 	{ignoringResult(Manifest), inContainer + "command:\n    - --etcd-servers=https://a.example:2379,https://§@b.example:2379,https://§@c.example:2379\n"},
 	{ignoringResult(Manifest), inContainer + "args: [--oidc-issuer-url, \"https://§@login.example/realms/k8s\"]\n"},
 	{ignoringResult(Manifest), inContainer + "args: ['--etcd-servers-overrides=/events#https://§@a.example:2379;https://b.example:2379']\n"},
-	{ignoringResult(Manifest), inContainer + "args:\n    - etcd --initial-cluster='a=https://§@a.example:2380'\n"},
 	{ignoringResult(Manifest), inContainer + "image: docker://§@r.example/app@sha256:9f86d081884c7d659a2feaa0c55ad015\n"},
 	{ignoringResult(Manifest), inContainer + "env:\n    - name: HTTPS_PROXY\n      value: http://§@proxy.example:3128\n"},
 	{ignoringResult(Manifest), inContainer + "env:\n    - name: http_proxy\n      value: §@proxy.example:3128\n"},
@@ -83,6 +82,7 @@ func TestURLCredentialsThatBreakTheirFile(t *testing.T) {
 		}{
 			{ignoringResult(Config), "etcd: {external: {endpoints: [https://§@a.example:2379]}}\n"},
 			{ignoringResult(Manifest), inContainer + "args:\n\t- --etcd-servers=https://§@a.example\n"},
+			{ignoringResult(Manifest), inContainer + "args:\n    - etcd --initial-cluster='a=https://§@a.example:2380'\n"},
 			{RuntimeConfig, "[host.\"https://§@a.example\"]\n"},
 			{HostFile, "runtime-endpoint: tcp://§@a.example:3735\n"},
 			{Fstab, "https://§@dav.example/a /mnt davfs defaults 0 0\n"},

@@ -80,8 +80,9 @@ func TestSlowNoCommandShowsURLCredentials(t *testing.T) {
 				line += " --report " + format + "=" + filepath.Join(dir, format)
 			}
 			run(line)
-			for _, format := range cli.ReportFormats() {
-				check("analyze -o "+format+options, string(readFile(t, filepath.Join(dir, format))))
+			reports, _ := filepath.Glob(filepath.Join(dir, "*")) // there is no script without a plan
+			for _, file := range reports {
+				check("analyze -o "+filepath.Base(file)+options, string(readFile(t, file)))
 			}
 		}
 		for _, line := range []string{"logs", "logs --errors", "timeline -o json", "certs -o json", "audit -o json", "audit -o csv", "audit --top agent", "audit --top user", "diff -o json " + other} {
