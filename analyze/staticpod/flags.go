@@ -9,6 +9,7 @@ import (
 
 	"coldplane/bundle"
 	"coldplane/internal/evidence/masked"
+	"coldplane/internal/text/userinfo"
 )
 
 // A Flag is one command-line flag of a container.
@@ -42,10 +43,10 @@ func EnvFlag(name, env, value string, ref bundle.Ref) Flag {
 	return Flag{Name: name, Value: value, Dynamic: strings.Contains(value, "$("), Ref: ref, env: env}
 }
 
-// List splits a comma-separated value.
+// List splits a comma-separated value. The credentials of a URL stay whole, so that they can be masked.
 func (f Flag) List() []string {
 	var out []string
-	for s := range strings.SplitSeq(f.Value, ",") {
+	for _, s := range userinfo.Split(f.Value) {
 		if s = strings.TrimSpace(s); s != "" {
 			out = append(out, s)
 		}

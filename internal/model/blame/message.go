@@ -9,6 +9,7 @@ import (
 
 	"coldplane/internal/model/syserr"
 	"coldplane/internal/text/lazyregexp"
+	"coldplane/internal/text/userinfo"
 	"coldplane/report"
 )
 
@@ -212,7 +213,7 @@ func (m *message) shares(s *setting) (n int) {
 // failed request. It returns the field that has the address, if a file does.
 func (m *message) connects(c candidate) (*field, bool) {
 	dialed := func(v string) bool {
-		u, err := url.Parse(v)
+		u, err := userinfo.Parse(v)
 		return err == nil && u.Host != "" && m.has(u.Host)
 	}
 	switch {
@@ -235,7 +236,7 @@ func parts(value string) []string {
 		return nil // a file is a candidate of its own
 	}
 	out := []string{value}
-	for item := range strings.SplitSeq(value, ",") {
+	for item := range strings.SplitSeq(userinfo.Strip(value), ",") {
 		out = append(out, item)
 		if k, v, ok := strings.Cut(item, "="); ok {
 			out, item = append(out, k, v), v

@@ -11,6 +11,7 @@ import (
 	"coldplane/internal/model/config"
 	"coldplane/internal/model/health"
 	"coldplane/internal/model/syserr"
+	"coldplane/internal/text/userinfo"
 	"coldplane/report"
 )
 
@@ -63,7 +64,7 @@ func dialsAt(s *config.Setting) []string {
 
 // addressesIn returns the addresses in a list of URLs, each of which may have a name or a resource before it.
 func addressesIn(list string) (out []string) {
-	for item := range strings.SplitSeq(list, ",") {
+	for item := range strings.SplitSeq(userinfo.Strip(list), ",") {
 		if a := addressOf(item[strings.LastIndexAny(item, "=#")+1:]); a != "" {
 			out = append(out, a)
 		}

@@ -19,6 +19,7 @@ import (
 	"coldplane/internal/model/reason"
 	"coldplane/internal/model/syserr"
 	"coldplane/internal/text/msg"
+	"coldplane/internal/text/userinfo"
 	"coldplane/report"
 )
 
@@ -228,7 +229,7 @@ func (a attempt) defect(where *node) defect.Filtered {
 			add(s.Value)
 		}
 		if s := n.config.Of(component.Etcd).Last("initial-cluster", "ETCD_INITIAL_CLUSTER"); s != nil {
-			for member := range strings.SplitSeq(s.Value, ",") {
+			for member := range strings.SplitSeq(userinfo.Strip(s.Value), ",") {
 				_, url, _ := strings.Cut(member, "=")
 				peer, _ := split(addressOf(url))
 				add(peer)
