@@ -21,7 +21,7 @@ func hold(ctx context.Context, c *cluster.Cluster, dir string, result error) {
 	if result != nil {
 		log.Print(result)
 	}
-	for _, n := range slices.Concat(c.Nodes, c.Workers) {
+	for _, n := range c.All() {
 		if !n.On() {
 			continue
 		}

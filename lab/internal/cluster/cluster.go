@@ -29,8 +29,9 @@ func Script(lines string) string { return ". /run/lab/functions.sh\n" + lines }
 
 // A Cluster is a running control plane.
 type Cluster struct {
-	Nodes   []*node.Node // of the control plane
-	Workers []*node.Node
+	Nodes     []*node.Node // of the control plane
+	Workers   []*node.Node
+	EtcdNodes []*node.Node // that run nothing else
 
 	site     *node.Site
 	settings settings
@@ -86,6 +87,9 @@ func Start(ctx context.Context, r *programs.Release, kind Kind, o Options, coldp
 	if err != nil {
 		return nil, err
 	}
+	if err := each(c.EtcdNodes, func(n *node.Node) error { return c.powerOn(ctx, n) }); err != nil {
+		return nil, err
+	}
 	if err := c.Each(func(n *node.Node) error { return c.boot(ctx, n) }); err != nil {
 		return nil, err
 	}
@@ -106,9 +110,20 @@ func (c *Cluster) Close() error {
 // Shared returns where the lab finds a file of the directory that all nodes have as $shared.
 func (c *Cluster) Shared(name string) string { return filepath.Join(c.site.Dir, "shared", name) }
 
+// Lab returns where the nodes have the lab's own program.
+func (c *Cluster) Lab() string {
+	if c.Nodes[0].Machine != nil {
+		return "/run/lab/shared/lab"
+	}
+	return "/run/lab/bin/lab"
+}
+
+// All returns the nodes of every role.
+func (c *Cluster) All() []*node.Node { return slices.Concat(c.Nodes, c.Workers, c.EtcdNodes) }
+
 // Node returns the node of that name, with or without its domain, or nil.
 func (c *Cluster) Node(name string) *node.Node {
-	for _, n := range slices.Concat(c.Nodes, c.Workers) {
+	for _, n := range c.All() {
 		if short, _, _ := strings.Cut(name, "."); short == n.Name {
 			return n
 		}
@@ -132,7 +147,7 @@ func (c *Cluster) Each(do func(*node.Node) error) error { return each(c.Nodes, d
 
 // EachWithWorkers calls do for all nodes at once.
 func (c *Cluster) EachWithWorkers(do func(*node.Node) error) error {
-	return each(slices.Concat(c.Nodes, c.Workers), do)
+	return each(c.All(), do)
 }
 
 func each(nodes []*node.Node, do func(*node.Node) error) error {
@@ -156,17 +171,18 @@ func (c *Cluster) assemble(ctx context.Context, store imageStore, disk func(name
 	if err := errors.Join(os.Mkdir(shared, 0o755), os.WriteFile(script, []byte(c.settings.functions()), 0o644)); err != nil {
 		return err
 	}
-	mounts, err := store.mounts()
-	if err != nil {
-		return err
-	}
-	maps.Copy(mounts, map[string]string{
+	own := map[string]string{
 		"/run/lab/bin/lab":      self,
 		"/run/lab/etcd":         c.settings.Etcd,
 		"/run/lab/functions.sh": script,
 		"/run/lab/shared":       shared,
-		c.settings.crictlPath(): c.settings.Crictl,
-	})
+	}
+	mounts, err := store.mounts()
+	if err != nil {
+		return err
+	}
+	maps.Copy(mounts, own)
+	mounts[c.settings.crictlPath()] = c.settings.Crictl
 	for _, name := range programs.HostPrograms {
 		mounts["/usr/bin/"+name] = filepath.Join(c.settings.Kubernetes, name)
 	}
@@ -193,9 +209,12 @@ func (c *Cluster) assemble(ctx context.Context, store imageStore, disk func(name
 				return err
 			}
 		}
-		if h.Name == Worker {
+		switch h.Name {
+		case Worker:
 			c.Workers = append(c.Workers, n)
-		} else {
+		case EtcdNode:
+			n.Mounts, c.EtcdNodes = own, append(c.EtcdNodes, n)
+		default:
 			c.Nodes = append(c.Nodes, n)
 		}
 	}
@@ -229,7 +248,7 @@ func (c *Cluster) boot(ctx context.Context, n *node.Node) error {
 }
 
 func (c *Cluster) powerOn(ctx context.Context, n *node.Node) error {
-	if c.settings.Service && n.Name != Worker {
+	if c.settings.runsEtcdService(n.Name) {
 		if err := command.Run(ctx, "sh", "-c", `install -D -t "$1" "$0"/*`, c.settings.Etcd, n.Path("/usr/local/bin")); err != nil {
 			return err
 		}

@@ -10,7 +10,7 @@ etcdctl() {
 	local tls=(--cacert $pki/etcd/ca.crt --cert $pki/etcd/healthcheck-client.crt --key $pki/etcd/healthcheck-client.key)
 	local ssl=/etc/ssl/etcd/ssl
 	[ ! -d $ssl ] || tls=(--cacert $ssl/ca.pem --cert "$ssl/admin-${HOSTNAME%%.*}.pem" --key "$ssl/admin-${HOSTNAME%%.*}-key.pem")
-	/run/lab/etcd/etcdctl "${tls[@]}" --command-timeout 20s "$@"
+	/run/lab/etcd/etcdctl "${tls[@]}" ${etcd_endpoint:+--endpoints $etcd_endpoint} --command-timeout 20s "$@"
 }
 
 # within SECONDS COMMAND... repeats a command until it succeeds.
@@ -67,6 +67,15 @@ edit() {
 
 # add_flag NAME FLAG adds a flag to a component's manifest.
 add_flag() { edit "$manifests/$1.yaml" "s|^    - $1\$|&\n    - $2|"; }
+
+# set_flag NAME FLAG=VALUE does the same, in the place of any other value of that flag.
+set_flag() { edit "$manifests/$1.yaml" "/^    - ${2%%=*}=/d; s|^    - $1\$|&\n    - $2|"; }
+
+# expire_certificates makes all that kubeadm renews on this node expire.
+expire_certificates() {
+	lab expire $pki/{apiserver*,front-proxy-client}.crt /etc/kubernetes/{*admin,controller-manager,scheduler}.conf
+	[ ! -d $pki/etcd ] || lab expire $pki/etcd/{server,peer,healthcheck-client}.crt
+}
 
 # fetch_kubeadm_config saves kubeadm-config for this node, and write_manifests lets kubeadm write all four from that, as an upgrade does.
 kubeadm_config=$shared/kubeadm-$HOSTNAME.yaml

@@ -30,6 +30,9 @@ const (
 
 // functions returns what the nodes have as /run/lab/functions.sh.
 func (s settings) functions() string {
+	if s.External {
+		return functions + "\netcd_endpoint=https://" + s.EtcdMembers()[0].Address() + ":2379\n"
+	}
 	if !s.LivedIn {
 		return functions
 	}
@@ -77,7 +80,7 @@ func (c *Cluster) joinWorkers(ctx context.Context) error {
 		if err := run(ctx, c.Nodes[0], `echo "$(kubeadm token create --print-join-command) --ignore-preflight-errors=all" >$shared/join`); err != nil {
 			return err
 		}
-		return run(ctx, n, ". $shared/join")
+		return run(ctx, n, `eval "$(<$shared/join)" `+c.settings.patchFlags())
 	})
 }
 

@@ -7,12 +7,28 @@ import (
 
 // This file has the names and addresses that the templates in files ask the settings for.
 
-// AllNodes returns the control plane nodes and then the worker, in the order in which they join.
+// AllNodes returns the control plane nodes and then the worker, in the order in which they join, or etcd's own node.
 func (s settings) AllNodes() []host {
 	if !s.LivedIn {
-		return s.Nodes
+		return s.EtcdUsers()
 	}
 	return append(slices.Clone(s.Nodes), host{Worker, 21})
+}
+
+// EtcdMembers returns the nodes that run etcd.
+func (s settings) EtcdMembers() []host {
+	if s.External {
+		return []host{{EtcdNode, 41}}
+	}
+	return s.Nodes
+}
+
+// EtcdUsers returns the nodes that run etcd or are its clients.
+func (s settings) EtcdUsers() []host {
+	if s.External {
+		return slices.Concat(s.Nodes, s.EtcdMembers())
+	}
+	return s.Nodes
 }
 
 // VirtualIP is where keepalived and haproxy serve the control plane endpoint.

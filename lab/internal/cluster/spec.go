@@ -6,6 +6,8 @@ import (
 	"embed"
 	"fmt"
 	"io/fs"
+	"maps"
+	"regexp"
 	"slices"
 	"strings"
 	"text/template"
@@ -18,26 +20,41 @@ import (
 type Kind string
 
 // The kinds of cluster. Those named service run etcd under systemd, as kubespray does.
+// Those named external do so on a node of its own, which has nothing of Kubernetes.
 const (
-	One          Kind = "one"
-	Three        Kind = "three"
-	Service      Kind = "service"
-	ServiceThree Kind = "service-three"
-	Virtual      Kind = "vm" // one node under QEMU
+	One           Kind = "one"
+	Three         Kind = "three"
+	Service       Kind = "service"
+	ServiceThree  Kind = "service-three"
+	External      Kind = "external"
+	ExternalThree Kind = "external-three"
+	Virtual       Kind = "vm" // one node under QEMU
 )
 
 // Nodes returns the names of a kind's control plane nodes, or none if there is no such kind.
 func (k Kind) Nodes() []string {
 	switch k {
-	case One, Service, Virtual:
+	case One, Service, External, Virtual:
 		return []string{"cp1"}
-	case Three, ServiceThree:
+	case Three, ServiceThree, ExternalThree:
 		return []string{"cp1", "cp2", "cp3"}
 	}
 	return nil
 }
 
-func (k Kind) service() bool { return k == Service || k == ServiceThree }
+// EtcdNode is the name of the node that runs only etcd.
+const EtcdNode = "etcd1"
+
+// EtcdNodes returns the names of a kind's nodes that run only etcd.
+func (k Kind) EtcdNodes() []string {
+	if k.external() {
+		return []string{EtcdNode}
+	}
+	return nil
+}
+
+func (k Kind) external() bool { return k == External || k == ExternalThree }
+func (k Kind) service() bool  { return k == Service || k == ServiceThree || k.external() }
 
 // Options vary how a cluster is created. Each combination has a template of its own.
 type Options struct {
@@ -59,7 +76,7 @@ type Options struct {
 	// that is being called, and trouble that is nobody's outage.
 	LivedIn bool `json:"livedIn"`
 
-	// Traits vary the nodes. Only HostDomain, IPv6First and Containerd2 need templates of their own.
+	// Traits vary the nodes. Only HostDomain, IPv6First, Containerd2 and Customized need templates of their own.
 	Traits []Trait `json:"traits"`
 }
 
@@ -100,7 +117,8 @@ func (k Kind) hosts() []host {
 type settings struct {
 	*programs.Release
 	Options
-	Service  bool
+	Service  bool // etcd is one
+	External bool // it has a node of its own
 	Endpoint string
 	DataDir  string
 	Nodes    []host // of the control plane
@@ -108,8 +126,9 @@ type settings struct {
 }
 
 func newSettings(r *programs.Release, kind Kind, o Options) settings {
+	o.AuditPolicy = o.AuditPolicy || o.Has(Customized)
 	return settings{
-		Release: r, Options: o, Service: kind.service(), Endpoint: endpoint,
+		Release: r, Options: o, Service: kind.service(), External: kind.external(), Endpoint: endpoint,
 		DataDir: cmp.Or(o.EtcdDataDir, "/var/lib/etcd"), Nodes: kind.hosts(), Node: kind.hosts()[0],
 	}
 }
@@ -119,6 +138,11 @@ func (s settings) on(n *node.Node) settings {
 	all := s.AllNodes()
 	s.Node = all[slices.IndexFunc(all, func(h host) bool { return h.Name == n.Name })]
 	return s
+}
+
+// runsEtcdService reports whether a node has etcd as a service.
+func (s settings) runsEtcdService(name string) bool {
+	return s.Service && slices.ContainsFunc(s.EtcdMembers(), func(h host) bool { return h.Name == name })
 }
 
 // Arg is one entry of extraArgs, which became a list in kubeadm's v1beta4.
@@ -139,13 +163,21 @@ func (s settings) render(name string) (string, error) {
 	return out.String(), err
 }
 
+// ofKubernetes matches the files that a node with only etcd lacks.
+var ofKubernetes = regexp.MustCompile(`kube|containerd|cni|crictl`)
+
 // nodeFiles returns the files that a new node has, by their path.
 func (s settings) nodeFiles() (map[string]string, error) {
 	sources := map[string]string{"/tmp/kubeadm.yaml": "files/kubeadm.yaml"}
 	trees := []string{"files/root"}
-	if s.Service {
+	if s.runsEtcdService(s.Node.Name) {
 		trees = append(trees, "files/service")
+	}
+	if s.Service {
 		sources["/tmp/etcd-certificates.sh"] = "files/etcd-certificates.sh"
+	}
+	if s.Customized() {
+		trees = append(trees, "files/customized")
 	}
 	if s.AuditPolicy {
 		sources["/etc/kubernetes/audit/policy.yaml"] = "files/audit-policy.yaml"
@@ -169,6 +201,9 @@ func (s settings) nodeFiles() (map[string]string, error) {
 	}
 	if s.LivedIn {
 		delete(sources, "/etc/cni/net.d/10-none.conflist")
+	}
+	if s.Node.Name == EtcdNode {
+		maps.DeleteFunc(sources, func(path, _ string) bool { return ofKubernetes.MatchString(path) })
 	}
 	contents := map[string]string{}
 	for path, source := range sources {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"coldplane/lab/internal/cache"
@@ -46,6 +47,17 @@ func (c *Cluster) template(ctx context.Context, kind Kind, store imageStore) (st
 	if c.settings.LivedIn {
 		key = "lived-in-" + cache.Key(key, prepareLivedIn, holdBack)
 	}
+	if c.settings.Customized() {
+		key = "customized-" + cache.Key(key, encryptionConfig, addManualFlags)
+	}
+	if c.settings.External {
+		member := c.settings
+		member.Node = member.EtcdMembers()[0]
+		if contents, err = member.nodeFiles(); err != nil {
+			return "", err
+		}
+		key += cache.Key(contents)
+	}
 	return cache.Dir(ctx, fmt.Sprintf("templates/%s-%s-%s", c.settings.Version, kind, key), func(dir string) (err error) {
 		fresh := &Cluster{settings: c.settings, next: c.next}
 		defer func() { err = errors.Join(err, fresh.Close()) }()
@@ -76,6 +88,9 @@ func (c *Cluster) create(ctx context.Context, store imageStore) error {
 		if err := c.powerOn(ctx, n); err != nil {
 			return err
 		}
+		if n.Name == EtcdNode {
+			return run(ctx, n, "rm -r "+containerdRoot)
+		}
 		if c.settings.LivedIn {
 			if err := run(ctx, n, prepareLivedIn); err != nil {
 				return err
@@ -88,12 +103,12 @@ func (c *Cluster) create(ctx context.Context, store imageStore) error {
 	}
 	first := c.Nodes[0]
 	if c.settings.Service {
-		if err := run(ctx, first, "bash -e /tmp/etcd-certificates.sh; cp -a /etc/ssl/etcd $shared/"); err != nil {
+		if err := c.startEtcdService(ctx); err != nil {
 			return err
 		}
-		if err := c.runOnAll(ctx, "mkdir -p /etc/ssl; cp -an $shared/etcd /etc/ssl/; systemctl enable --now etcd"); err != nil {
-			return err
-		}
+	}
+	if err := c.writeEncryptionKey(ctx); err != nil {
+		return err
 	}
 	if err := run(ctx, first, "kubeadm init --config /tmp/kubeadm.yaml"); err != nil {
 		return err
@@ -102,7 +117,7 @@ func (c *Cluster) create(ctx context.Context, store imageStore) error {
 		if err := run(ctx, first, join); err != nil {
 			return err
 		}
-		if err := run(ctx, n, "eval \"$(<$shared/join)\" "+c.settings.on(n).joinFlags()); err != nil {
+		if err := run(ctx, n, "eval \"$(<$shared/join)\" "+c.settings.on(n).joinFlags()+" "+c.settings.patchFlags()); err != nil {
 			return err
 		}
 	}
@@ -112,17 +127,38 @@ func (c *Cluster) create(ctx context.Context, store imageStore) error {
 	return c.awaitSettled(ctx)
 }
 
+// startEtcdService hands out etcd's certificates and starts its members.
+func (c *Cluster) startEtcdService(ctx context.Context) error {
+	if err := run(ctx, c.Nodes[0], "bash -e /tmp/etcd-certificates.sh; cp -a /etc/ssl/etcd $shared/"); err != nil {
+		return err
+	}
+	return each(slices.Concat(c.Nodes, c.EtcdNodes), func(n *node.Node) error {
+		then := "rm /etc/ssl/etcd/ssl/{member-*,ca-key.pem}"
+		if c.settings.runsEtcdService(n.Name) {
+			then = "systemctl enable --now etcd"
+		}
+		return run(ctx, n, "mkdir -p /etc/ssl; cp -an $shared/etcd /etc/ssl/; "+then)
+	})
+}
+
 // save stops the cluster and copies its disks into dir.
 func (c *Cluster) save(ctx context.Context, dir string) error {
-	scripts := append(shutdown, tidy)
+	scripts := slices.Clone(shutdown)
+	if c.settings.Customized() {
+		scripts = append(scripts, addManualFlags)
+	}
+	scripts = append(scripts, tidy)
 	if c.settings.LivedIn {
 		scripts = append(scripts, holdBack)
 	}
 	for _, script := range scripts {
-		err := c.EachWithWorkers(func(n *node.Node) error { return run(ctx, n, "HOSTNAME="+n.Name+"\n"+script) })
+		err := each(slices.Concat(c.Nodes, c.Workers), func(n *node.Node) error { return run(ctx, n, "HOSTNAME="+n.Name+"\n"+script) })
 		if err != nil {
 			return err
 		}
+	}
+	if err := each(c.EtcdNodes, func(n *node.Node) error { return run(ctx, n, "systemctl stop etcd; "+tidy) }); err != nil {
+		return err
 	}
 	return c.EachWithWorkers(func(n *node.Node) error {
 		if err := n.PowerOff(); err != nil {

@@ -31,6 +31,9 @@ const (
 
 	// Containerd2 takes the place of the host's containerd. Any cluster can have it, and DrawTraits leaves it out.
 	Containerd2 Trait = "containerd-2"
+
+	// Customized is a cluster with extraArgs, patches, manual flags and encryption. DrawTraits leaves it out too.
+	Customized Trait = "customized"
 )
 
 // traits are those of lived-in clusters.
@@ -41,11 +44,14 @@ func (o Options) Has(t Trait) bool { return slices.Contains(o.Traits, t) }
 
 // Check returns an error unless a cluster of that kind can have the options.
 func (o Options) Check(kind Kind) error {
+	if o.LivedIn && kind.external() {
+		return errors.New("a lived-in cluster has no node for etcd alone")
+	}
 	for _, t := range o.Traits {
 		switch {
-		case t == Containerd2:
+		case t == Containerd2, t == Customized:
 		case !slices.Contains(traits, t):
-			return fmt.Errorf("there is no trait named %q; the traits are %v and %s", t, traits, Containerd2)
+			return fmt.Errorf("there is no trait named %q; the traits are %v, %s and %s", t, traits, Containerd2, Customized)
 		case !o.LivedIn:
 			return errors.New("only a lived-in cluster has traits")
 		case kind.service() && (t == NoEtcdutl || t == IPv6First):

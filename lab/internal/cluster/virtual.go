@@ -67,7 +67,12 @@ func (c *Cluster) startVirtual(ctx context.Context, store imageStore, disks, col
 	m := &vm.Machine{Image: image, Dir: c.site.Dir, Shared: c.Shared(""), OnStart: mountShared}
 	n := c.site.AddMachine(c.settings.Node.Name, m)
 	c.Nodes = []*node.Node{n}
-	err = errors.Join(os.Mkdir(m.Shared, 0o755), os.WriteFile(c.Shared("functions.sh"), []byte(functions), 0o644), command.Run(ctx, "cp", coldplane, c.Shared("coldplane")))
+	self, err := os.Executable()
+	if err != nil {
+		return err
+	}
+	err = errors.Join(os.Mkdir(m.Shared, 0o755), os.WriteFile(c.Shared("functions.sh"), []byte(functions), 0o644), command.Run(ctx, "cp", coldplane, c.Shared("coldplane")),
+		command.Run(ctx, "cp", self, c.Shared("lab")))
 	if err != nil {
 		return err
 	}

@@ -4,6 +4,9 @@ kind: InitConfiguration
 localAPIEndpoint:
   advertiseAddress: {{.First .Node}}
 skipPhases: [preflight, addon]
+{{- if .Customized}}
+patches: {directory: /etc/kubernetes/patches}
+{{- end}}
 ---
 apiVersion: {{$api}}
 kind: ClusterConfiguration
@@ -18,7 +21,7 @@ etcd:
 {{- if .Service}}
   external:
     endpoints:
-    {{- range .Nodes}}
+    {{- range .EtcdMembers}}
     - https://{{.Address}}:2379
     {{- end}}
     caFile: /etc/ssl/etcd/ssl/ca.pem
@@ -30,16 +33,25 @@ etcd:
     extraArgs:
       {{.Arg "heartbeat-interval" "250"}}
       {{.Arg "election-timeout" "2500"}}
+      {{- if .Customized}}
+      {{.Arg "auto-compaction-retention" "8"}}
+      {{- end}}
       {{- with .EtcdQuota}}
       {{$.Arg "quota-backend-bytes" .}}
       {{- end}}
 {{- end}}
 apiServer:
+{{- if .Customized}}
+  certSANs: [console.lab.test]
+{{- end}}
   extraArgs:
       {{- /* Without it, open watches keep an API server that is told to stop for 30 seconds. */}}
       {{.Arg "shutdown-send-retry-after" "true"}}
 {{- range $name, $value := .APIServerFlags}}
       {{$.Arg $name $value}}
+{{- end}}
+{{- if .Customized}}
+      {{.Arg "encryption-provider-config" "/etc/kubernetes/encryption/config.yaml"}}
 {{- end}}
 {{- if .AuditPolicy}}
       {{.Arg "audit-policy-file" "/etc/kubernetes/audit/policy.yaml"}}
@@ -48,12 +60,21 @@ apiServer:
   - {name: audit-policy, hostPath: /etc/kubernetes/audit, mountPath: /etc/kubernetes/audit, readOnly: true, pathType: DirectoryOrCreate}
   - {name: audit-log, hostPath: /var/log/kubernetes, mountPath: /var/log/kubernetes, pathType: DirectoryOrCreate}
 {{- end}}
+{{- if .Customized}}
+  - {name: encryption, hostPath: /etc/kubernetes/encryption, mountPath: /etc/kubernetes/encryption, readOnly: true, pathType: Directory}
+{{- end}}
 controllerManager:
   extraArgs:
+{{- if .Customized}}
+      {{.Arg "node-monitor-period" "6s"}}
+{{- end}}
       {{.Arg "leader-elect-lease-duration" "30s"}}
       {{.Arg "leader-elect-renew-deadline" "25s"}}
 scheduler:
   extraArgs:
+{{- if .Customized}}
+      {{.Arg "leader-elect-retry-period" "3s"}}
+{{- end}}
       {{.Arg "leader-elect-lease-duration" "30s"}}
       {{.Arg "leader-elect-renew-deadline" "25s"}}
 ---

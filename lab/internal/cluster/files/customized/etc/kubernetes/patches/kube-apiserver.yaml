@@ -1,0 +1,7 @@
+spec:
+  containers:
+    - name: kube-apiserver
+      env:
+        - {name: GOGC, value: "120"}
+      resources:
+        requests: {cpu: 300m}
