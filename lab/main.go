@@ -22,7 +22,7 @@ func main() {
 	}
 	root.AddCommand(bloatCommand(), fillCommand(), walksCommand(), timerCommand(), scoreCommand())
 	root.AddCommand(runCommand(), campaignCommand(), harmlessCommand(), faultsCommand(), incidentsCommand(), proceduresCommand(), settingsCommand(), slowCommand(),
-		upgradesCommand(), surveyCommand(), kineCommand(), postmortemCommand(), examplesCommand(), programsCommand(), execCommand(), expireCommand(), probeCommand())
+		upgradesCommand(), surveyCommand(), kineCommand(), postmortemCommand(), examplesCommand(), programsCommand(), execCommand(), expireCommand(), probeCommand(), inventoryCommand())
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM, syscall.SIGHUP)
 	err := root.ExecuteContext(ctx)
 	stop()
