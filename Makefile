@@ -109,6 +109,7 @@ torture: ## try damaged and hostile input
 # Break real control planes and fix them by the printed plans (needs root, systemd,
 # containerd, runc and micromamba). KUBERNETES is a version, new or old; PROGRAMS a
 # directory to take its programs from; ONLY a pattern of the names in lab/scenarios.
+# TRAIT, such as customized, and EXTERNAL_ETCD=1 vary the cluster of every scenario.
 KUBERNETES ?= new
 JOBS       ?= 1
 LAB        := --coldplane $(BIN) --kubernetes '$(KUBERNETES)' --programs '$(PROGRAMS)' --only '$(ONLY)'
@@ -116,7 +117,7 @@ bin/lab: build
 	cd lab && $(GO) build -o ../bin/lab .
 
 lab: bin/lab ## break real clusters and follow the plans (root)
-	bin/lab run $(LAB) --jobs $(JOBS) $(if $(FORM),--form $(FORM))
+	bin/lab run $(LAB) --jobs $(JOBS) $(if $(FORM),--form $(FORM)) $(if $(TRAIT),--trait $(TRAIT)) $(if $(EXTERNAL_ETCD),--external-etcd)
 
 score: bin/lab ## grade coldplane on the public and the sealed incidents
 	bin/lab score testdata/public

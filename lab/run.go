@@ -29,8 +29,8 @@ func runCommand() *cobra.Command {
 		version, programDir, scenarioDir string
 		only                             string
 		jobs, containerd                 int
-		keep                             bool
-		forms                            []string
+		keep, externalEtcd               bool
+		forms, traits                    []string
 	)
 	cmd := &cobra.Command{
 		Use:   "run",
@@ -55,18 +55,23 @@ func runCommand() *cobra.Command {
 			switch containerd {
 			case 1:
 			case 2:
-				for _, s := range scenarios {
-					s.Options.Traits = append(s.Options.Traits, cluster.Containerd2)
-				}
+				traits = append(traits, string(cluster.Containerd2))
 			default:
 				return fmt.Errorf("--containerd is %d; use 1 for the host's, or 2 for %s", containerd, programs.ContainerdVersion)
 			}
+			all := cluster.Options{LivedIn: true}
+			for _, name := range traits {
+				all.Traits = append(all.Traits, cluster.Trait(name))
+			}
+			if err := all.Check(cluster.One); err != nil {
+				return err
+			}
 			scenarios = slices.DeleteFunc(scenarios, func(s *scenario.Scenario) bool {
-				other := cmp.Or(s.Containerd, containerd) != containerd
-				if other {
-					fmt.Printf("skip %s: it needs --containerd %d\n", s.Name, s.Containerd)
+				err := vary(s, all.Traits, externalEtcd)
+				if err != nil {
+					fmt.Printf("skip %s: %v\n", s.Name, err)
 				}
-				return other
+				return err != nil
 			})
 			if keep && len(scenarios) > 1 {
 				return fmt.Errorf("--keep is for one scenario, and %d match", len(scenarios))
@@ -86,6 +91,8 @@ func runCommand() *cobra.Command {
 	f := cmd.Flags()
 	f.StringVar(&version, "kubernetes", "new", "version of Kubernetes; new is "+programs.New+" and old is "+programs.Old)
 	f.IntVar(&containerd, "containerd", 1, "major version of containerd; 1 is the host's, and 2 builds "+programs.ContainerdVersion)
+	f.StringSliceVar(&traits, "trait", nil, "give every scenario's cluster this trait, such as customized")
+	f.BoolVar(&externalEtcd, "external-etcd", false, "run etcd on a node of its own, and skip the scenarios that touch its pod")
 	f.StringVar(&programDir, "programs", "", "take kubeadm, kubelet, kubectl and the three components from this directory")
 	f.StringVar(&scenarioDir, "scenarios", "lab/scenarios", "directory of the scenarios")
 	f.StringVar(&only, "only", "", "run the scenarios whose names match this regular expression")
@@ -102,6 +109,22 @@ func runCommand() *cobra.Command {
 	f.DurationVar(&r.Quiet, "quiet-within", 90*time.Second, "how long the second analysis is repeated until it is quiet")
 	f.BoolVar(&keep, "keep", false, "keep the cluster until an interrupt, for lab exec")
 	return cmd
+}
+
+// vary changes a scenario's cluster as the flags say, or returns why the scenario does not fit them.
+func vary(s *scenario.Scenario, traits []cluster.Trait, externalEtcd bool) error {
+	if s.Containerd != 0 && (s.Containerd == 2) != slices.Contains(traits, cluster.Containerd2) {
+		return fmt.Errorf("it needs --containerd %d", s.Containerd)
+	}
+	for _, t := range traits {
+		if err := s.AddTrait(t); err != nil {
+			return err
+		}
+	}
+	if externalEtcd {
+		return s.UseExternalEtcd()
+	}
+	return nil
 }
 
 func runAll(ctx context.Context, r runner.Runner, scenarios []*scenario.Scenario, forms []string, jobs int) error {

@@ -57,7 +57,7 @@ func try(ctx context.Context, c series.Settings, l Load, traits []cluster.Trait)
 	}
 	defer func() { err = errors.Join(err, running.Close()) }()
 	session, fill := runner.NewSession(running, transcript), fmt.Sprintf("lab fill '%s'", load)
-	err = session.Perform(ctx, "fill", scenario.Action{Run: fill}, scenario.Action{Until: "etcdctl alarm list | grep NOSPACE"})
+	err = session.Perform(ctx, "fill", scenario.Action{Baseline: true}, scenario.Action{Run: fill}, scenario.Action{Until: "etcdctl alarm list | grep NOSPACE"})
 	if err == nil {
 		err = errors.Join(runner.Collect(ctx, running, dir), session.Perform(ctx, "count", scenario.Action{Run: countObjects + " | tee $shared/objects"}))
 	}
@@ -70,6 +70,9 @@ func try(ctx context.Context, c series.Settings, l Load, traits []cluster.Trait)
 			scenario.Action{Run: "alarms=$(etcdctl alarm list)\ntest -z \"$alarms\""},
 			scenario.Action{Run: `test "$(` + countObjects + `)" -ge "$(cat $shared/objects)"`},
 			scenario.Action{Node: scenario.All, Run: `[[ $(ps -wwo args= -C kube-apiserver) != *compaction-interval=0* ]]`})
+	}
+	if failure == nil {
+		failure = session.CheckChanges(ctx, dir)
 	}
 	if ctx.Err() != nil {
 		return ctx.Err()

@@ -135,7 +135,7 @@ func (c campaign) take(ctx context.Context, running *cluster.Cluster, s series.S
 	defer transcript.Close()
 	session := runner.NewSession(running, transcript)
 	r := record{Cluster: s.Kind, Traits: s.Traits, Delay: st.delay.String(), Reboot: st.reboot}
-	if r.Decoy, r.Faults, err = inject(ctx, running, session, st, func() error { return nil }); err != nil {
+	if r.Decoy, r.Faults, err = inject(ctx, running, session, st, func() error { return session.TakeBaseline(ctx) }); err != nil {
 		return false, err
 	}
 	if st.reboot {

@@ -83,6 +83,9 @@ func (c campaign) take(ctx context.Context, running *cluster.Cluster, s series.S
 	if _, err := r.perform(ctx, w, acts(r.Prepare, s.Kind, mistake{Kind: none}), dir); err != nil {
 		return err
 	}
+	if err := w.Session.TakeBaseline(ctx); err != nil {
+		return err
+	}
 	if done.Ended, err = r.perform(ctx, w, acts(r.Steps, s.Kind, r.mistake), dir); err != nil {
 		return err
 	}

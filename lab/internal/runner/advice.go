@@ -55,7 +55,7 @@ func (r *run) runPrinted(ctx context.Context, f Finding, a scenario.Advice) erro
 	}
 	step := f.Fix[i]
 	step.Node = cmp.Or(a.Node, "cp1")
-	return r.Follow(ctx, &Plan{Steps: []Step{step}}, nil)
+	return r.follow(ctx, Plan{Steps: []Step{step}}, nil)
 }
 
 // runForAddresses runs the command that a finding gives for every address.
@@ -71,7 +71,7 @@ func (r *run) runForAddresses(ctx context.Context, f Finding, a scenario.Advice)
 	if plan.Steps == nil {
 		return fmt.Errorf("no command has an ADDRESS in %s", f)
 	}
-	return r.Follow(ctx, plan, nil)
+	return r.follow(ctx, *plan, nil)
 }
 
 // followScript runs the plan that a script prints.

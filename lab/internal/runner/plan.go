@@ -19,6 +19,9 @@ const commandLimit = 8 * time.Minute
 // change something and return true, and the check is then tried once more. help may be nil.
 // The later plans follow, and only the last check of the last one must pass.
 func (r *Session) Follow(ctx context.Context, plan *Plan, help func() bool) error {
+	if err := r.beginPlan(ctx, *plan); err != nil {
+		return err
+	}
 	all := append([]Plan{*plan}, plan.Later...)
 	for i, p := range all {
 		if i < len(all)-1 && p.Steps[len(p.Steps)-1].Expect == "works" {

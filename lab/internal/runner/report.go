@@ -63,7 +63,7 @@ type Keeps struct{ Node, Path string }
 
 // A Step is one step of a plan.
 type Step struct {
-	Text, Node, Command, Check, Expect string
+	Text, Node, Command, Diff, Check, Expect string
 
 	WaitSeconds int
 	CheckWaits  bool
@@ -73,8 +73,8 @@ type Step struct {
 
 // A Brief is a step as the default report has it.
 type Brief struct {
-	Command, Check, Expect string
-	Minor                  bool
+	Command, Check, Expect, Note string
+	Minor                        bool
 }
 
 func (f Finding) String() string {
@@ -174,7 +174,7 @@ func (r *Report) planOfJSON() Plan {
 func (r *Report) plainPlan() (*Plan, error) {
 	plan := r.planOfJSON()
 	for i, s := range plan.Steps {
-		plan.Steps[i] = Step{Text: s.Text, Node: s.Node, Command: s.Brief.Command, Check: s.Brief.Check, Expect: s.Brief.Expect, WaitSeconds: s.WaitSeconds}
+		plan.Steps[i] = Step{Text: s.Text, Node: s.Node, Command: s.Brief.Command, Diff: s.Diff, Check: s.Brief.Check, Expect: s.Brief.Expect, WaitSeconds: s.WaitSeconds, Brief: s.Brief}
 	}
 	if !slices.ContainsFunc(plan.Steps, func(s Step) bool { return s.Command != "" }) {
 		return nil, errors.New("the default report has only the outline")

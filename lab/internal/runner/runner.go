@@ -74,13 +74,28 @@ func (r *Runner) Run(ctx context.Context, s *scenario.Scenario) error {
 	return errors.Join(err, c.Close())
 }
 
+// A customized cluster has a second marker, a Secret that only the right key can read.
+const (
+	writeEncryptedMarker = `kubectl create secret generic marker --from-literal=written=yes
+etcdctl get /registry/secrets/default/marker | grep -ao k8s:enc:aescbc`
+	readEncryptedMarker = `kubectl --server "https://$HOSTNAME:6443" get secret marker`
+)
+
 func (r *run) play(ctx context.Context) error {
 	s := r.scenario
 	if err := r.Perform(ctx, "marker", scenario.Action{Run: writeMarker("marker")}); err != nil {
 		return err
 	}
+	if s.Options.Has(cluster.Customized) {
+		if err := r.Perform(ctx, "encrypted marker", scenario.Action{Run: writeEncryptedMarker}); err != nil {
+			return err
+		}
+	}
 	if s.Stages != nil {
 		return r.playStages(ctx)
+	}
+	if err := r.TakeBaseline(ctx); err != nil {
+		return err
 	}
 	if err := r.Perform(ctx, "break", s.Break...); err != nil {
 		return err
@@ -152,8 +167,15 @@ func (r *run) checkRecovered(ctx context.Context, plan *Plan) error {
 	if r.lateMarker && plan.Loses == "" {
 		checks = append(checks, scenario.Action{Node: scenario.All, Run: "kubectl get configmap late-marker"})
 	}
-	checks = append(checks, ApplicationsWork(r.cluster)...)
-	if err := r.Perform(ctx, "after the plan", append(checks, r.scenario.Expect.Afterwards...)...); err != nil {
+	if err := r.Perform(ctx, "after the plan", append(checks, ApplicationsWork(r.cluster)...)...); err != nil {
+		return err
+	}
+	// The scenario's own checks may change the nodes, so they follow the comparison.
+	unannounced, afterwards := r.CheckChanges(ctx, r.dir), r.scenario.Expect.Afterwards
+	if r.scenario.Options.Has(cluster.Customized) {
+		afterwards = append([]scenario.Action{{Node: scenario.All, Run: readEncryptedMarker}}, afterwards...)
+	}
+	if err := errors.Join(unannounced, r.Perform(ctx, "afterwards", afterwards...)); err != nil {
 		return err
 	}
 	r.log.heading("second analysis")

@@ -54,7 +54,7 @@ func (r *run) kills() string {
 
 // onEveryNode runs lines that may call the functions of script.sh, on the workers too.
 func (r *run) onEveryNode(ctx context.Context, lines string) error {
-	for _, n := range slices.Concat(r.cluster.Nodes, r.cluster.Workers) {
+	for _, n := range r.cluster.All() {
 		if !n.On() {
 			continue
 		}
@@ -111,7 +111,7 @@ systemd-run --quiet --nice -15 bash /run/kill-%[2]s.sh`, m[1], m[2], plan)
 // runScript goes from node to node as the script says. After a kill, it runs the same command again.
 func (r *run) runScript(ctx context.Context, report *Report) error {
 	options, plan := report.answers()
-	if err := r.deliver(ctx, report, plan); err != nil {
+	if err := errors.Join(r.beginPlan(ctx, report.planOfJSON()), r.deliver(ctx, report, plan)); err != nil {
 		return err
 	}
 	start := map[Form]string{

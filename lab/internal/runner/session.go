@@ -22,6 +22,7 @@ type Session struct {
 	cluster    *cluster.Cluster
 	log        *transcript
 	lateMarker bool
+	changes    changes
 }
 
 // NewSession returns a session whose transcript goes to w.
@@ -35,6 +36,12 @@ func (r *Session) Perform(ctx context.Context, title string, actions ...scenario
 		r.log.heading("%s", title)
 	}
 	for _, a := range actions {
+		if a.Baseline {
+			if err := r.TakeBaseline(ctx); err != nil {
+				return err
+			}
+			continue
+		}
 		nodes := r.cluster.Live()
 		if a.Node != scenario.All {
 			nodes = []*node.Node{r.cluster.Node(cmp.Or(a.Node, "cp1"))}

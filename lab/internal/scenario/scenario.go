@@ -35,6 +35,8 @@ type Scenario struct {
 
 	// Containerd is the only major version that has the fault; 0 if all have it.
 	Containerd int `json:"containerd"`
+	// NotWith are the traits with which Break would make another fault, or none.
+	NotWith []cluster.Trait `json:"notWith"`
 }
 
 // A Terminal is what an operator types once the failure shows.
@@ -57,6 +59,9 @@ type Action struct {
 	// LateMarker writes a second marker, which a plan may lose only if it says that it loses something.
 	LateMarker bool `json:"lateMarker"`
 
+	// Baseline says that the actions so far were preparation: a plan's changes are compared with the nodes as they are now.
+	Baseline bool `json:"baseline"`
+
 	// These are for the virtual machine.
 	Hardware   vm.Hardware `json:"hardware"`   // goes with PowerOn
 	AttachDisk bool        `json:"attachDisk"` // that of etcd
@@ -64,9 +69,9 @@ type Action struct {
 
 // Check returns an error unless the action does exactly one thing.
 func (a Action) Check() error {
-	chosen := slices.DeleteFunc([]bool{a.Run != "", a.Until != "", a.PowerOff, a.PowerOn, a.LateMarker, a.AttachDisk}, func(set bool) bool { return !set })
+	chosen := slices.DeleteFunc([]bool{a.Run != "", a.Until != "", a.PowerOff, a.PowerOn, a.LateMarker, a.Baseline, a.AttachDisk}, func(set bool) bool { return !set })
 	if len(chosen) != 1 {
-		return errors.New("an action has exactly one of run, until, powerOff, powerOn, attachDisk and lateMarker")
+		return errors.New("an action has exactly one of run, until, powerOff, powerOn, attachDisk, lateMarker and baseline")
 	}
 	return nil
 }
@@ -153,7 +158,7 @@ func Parse(name string, data []byte) (*Scenario, error) {
 	if err := s.Options.Check(s.Cluster); err != nil {
 		return nil, err
 	}
-	nodes = append(nodes, s.Options.Workers()...)
+	nodes = slices.Concat(nodes, s.Options.Workers(), s.Cluster.EtcdNodes())
 	if err := s.checkStages(); err != nil {
 		return nil, err
 	}

@@ -88,6 +88,9 @@ func (c campaign) take(ctx context.Context, running *cluster.Cluster, st step, r
 	}
 	defer transcript.Close()
 	w := outcomes.Watch{Cluster: running, Session: runner.NewSession(running, transcript)}
+	if err := w.Session.TakeBaseline(ctx); err != nil {
+		return false, err
+	}
 	if err := w.Run(ctx, r.Change.String(), r.Change.Node, r.Change.script); err != nil {
 		return false, err
 	}

@@ -3,6 +3,7 @@ package verdict
 import (
 	"context"
 	"fmt"
+	"path/filepath"
 	"slices"
 
 	"coldplane/lab/internal/runner"
@@ -13,7 +14,7 @@ type Repair struct {
 	Plan string `json:"plan"`
 	// Helped says that there were two faults, and the lab had to undo one that has no plan.
 	Helped bool   `json:"helped,omitempty"`
-	Error  string `json:"error,omitempty"` // "" if every command and check passed, and all functions and applications work
+	Error  string `json:"error,omitempty"` // "" if every command and check passed, all functions and applications work, and every change was announced
 	// FalsePass says that every check of the plan passed, and the cluster did not work.
 	FalsePass bool `json:"falsePass,omitempty"`
 	// Lost are the functions that worked before a plan that failed, and not after it.
@@ -66,6 +67,9 @@ func Follow(ctx context.Context, session *runner.Session, report *runner.Report,
 			err = c.AllWork()
 		}
 		out.FalsePass = err != nil
+	}
+	if err == nil {
+		err = session.CheckChanges(ctx, filepath.Dir(report.Script))
 	}
 	if err == nil {
 		return out, nil
