@@ -3,7 +3,7 @@ cluster: one
 break:
   - run: |
       printf 'apiVersion: audit.k8s.io/v1\nkind: Policy\nrules: [{level: None}]\n' >/etc/kubernetes/audit.yaml
-      add_flag kube-apiserver --audit-policy-file=/etc/kubernetes/audit.yaml
+      set_flag kube-apiserver --audit-policy-file=/etc/kubernetes/audit.yaml
 wait:
   - until: |
       crashed kube-apiserver

@@ -3,8 +3,7 @@ cluster: three
 break:
   - node: all
     run: |
-      lab expire $pki/{apiserver*,front-proxy-client,etcd/server,etcd/peer,etcd/healthcheck-client}.crt
-      lab expire /etc/kubernetes/{*admin,controller-manager,scheduler}.conf
+      expire_certificates
       kill_pod etcd kube-apiserver kube-controller-manager kube-scheduler
 wait:
   - node: all

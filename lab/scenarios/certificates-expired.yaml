@@ -2,8 +2,7 @@ about: Every certificate that kubeadm renews has expired.
 cluster: one
 break:
   - run: |
-      lab expire $pki/{apiserver*,front-proxy-client,etcd/server,etcd/peer,etcd/healthcheck-client}.crt
-      lab expire /etc/kubernetes/{*admin,controller-manager,scheduler}.conf
+      expire_certificates
       kill_pod etcd kube-apiserver kube-controller-manager kube-scheduler
 wait:
   - until: logged kube-apiserver 'certificate has expired' && api_down

@@ -1,5 +1,6 @@
 about: A new encryption key was put first on one of three nodes, and a Secret was written with it.
 cluster: three
+notWith: [customized]
 options:
   livedIn: true
 break:

@@ -4,6 +4,9 @@ break:
   - run: |
       mkdir -p /etc/kubernetes/patches
       echo 'maxPods: 77' > /etc/kubernetes/patches/kubeletconfiguration.yaml
+      kubeadm upgrade node phase kubelet-config --patches /etc/kubernetes/patches
+  - baseline: true
+  - run: |
       rm /var/lib/kubelet/config.yaml
       systemctl restart kubelet
 wait:

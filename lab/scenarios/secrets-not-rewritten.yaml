@@ -1,5 +1,6 @@
 about: Encryption at rest was turned on without the identity provider, before the Secrets were rewritten.
 cluster: one
+notWith: [customized]
 break:
   - run: |
       kubectl create secret generic old --from-literal a=b
