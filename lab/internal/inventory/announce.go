@@ -43,16 +43,23 @@ func (s Statement) announces(d Difference) bool {
 		return mentions(s.Words, shortName(d.Source))
 	}
 	told := s.Words + "\n" + changedLines(s.Diff)
-	if slices.ContainsFunc(item.Names, func(name string) bool { return namesSetting(told+"\n"+s.Command, name) }) {
+	all := told + "\n" + escapedDot.Replace(s.Command)
+	if slices.ContainsFunc(item.Names, func(name string) bool { return namesSetting(told, s.Command, name) }) {
 		return true
 	}
 	added, removed := changedParts(d, item.Kind)
-	if len(removed) <= len(added) { // each was replaced
-		removed = nil
+	switch {
+	case len(added) == 0: // a command that has a value does not say that it goes
+		return len(removed) > 0 && spellsOut(told, removed)
+	case item.Kind == Image:
+		return spellsOut(all, added)
 	}
-	// A command that has a value may set it, but does not say that it goes.
-	return len(added)+len(removed) > 0 && spellsOut(told+"\n"+s.Command, added) && spellsOut(told, removed)
+	// The new value alone may be there for another setting.
+	return spellsOut(all, added) && spellsOut(all, removed)
 }
+
+// escapedDot turns the pattern of an address or a name back into that.
+var escapedDot = strings.NewReplacer(`\.`, ".", "[.]", ".", `\b`, " ")
 
 var (
 	sentenceEnd = regexp.MustCompile(`\.\s|\n`)
@@ -91,12 +98,13 @@ var (
 	separator = regexp.MustCompile(`://|[\s,=:\[\]]`)
 )
 
-// namesSetting reports that a text has the name of a flag or field. A name such as "port",
-// which any sentence may have, counts only as --port, port: or port=.
-func namesSetting(text, name string) bool {
+// namesSetting reports that words or a command have the name of a flag or field. A name such as "port", which
+// any sentence and the options of any program may have, counts only in words, as --port, port: or port=.
+func namesSetting(words, command, name string) bool {
 	if plainWord.MatchString(name) {
-		return mentions(text, "--"+name) || regexp.MustCompile(`(^|[^\w./-])`+regexp.QuoteMeta(name)+`(:| ?=)`).MatchString(text)
+		return mentions(words, "--"+name) || regexp.MustCompile(`(^|[^\w./-])`+regexp.QuoteMeta(name)+`(:| ?=)`).MatchString(words)
 	}
+	text := words + "\n" + command
 	return mentions(text, name) || mentions(text, "--"+name)
 }
 
@@ -122,5 +130,9 @@ func spellsOut(text string, values []string) bool {
 
 // mentions reports that a text has a term which is not part of a longer name, number or path below it.
 func mentions(text, term string) bool {
-	return regexp.MustCompile(`(^|[^\w-])` + regexp.QuoteMeta(term) + `($|[^\w./-]|\.(\s|$))`).MatchString(text)
+	end := `[^\w.-]`
+	if path.IsAbs(term) {
+		end = `[^\w./-]`
+	}
+	return regexp.MustCompile(`(^|[^\w-])` + regexp.QuoteMeta(term) + `($|` + end + `|\.(\s|$))`).MatchString(text)
 }

@@ -18,6 +18,7 @@ func TestAnnounces(t *testing.T) {
 	var (
 		lostFlag   = change(schedulerFile, Flag, "event-ttl", "2h", "")
 		port       = change(schedulerFile, "", "port", "1", "2")
+		dir        = change(schedulerFile, "", "path", "/old/etcd", "/new/etcd")
 		url        = change(schedulerFile, Flag, "etcd-servers", "https://10.0.0.1:2379", "https://10.0.0.3:2379")
 		list       = change(schedulerFile, Flag, "etcd-servers", "https://10.0.0.1,https://10.0.0.2", "https://10.0.0.3")
 		registry   = change(schedulerFile, Image, "image", "10.0.0.1:5000/etcd:3.5.1", "10.0.0.3:5000/etcd:3.5.1")
@@ -41,8 +42,13 @@ func TestAnnounces(t *testing.T) {
 		"from another node":       {lostFlag, Statement{Node: "cp2", Words: "Remove --event-ttl on cp1."}, true},
 		"common word in a diff":   {port, Statement{Diff: "-  port: 1\n+  port: 2"}, true},
 		"common word in words":    {port, Statement{Words: "Wait 2 minutes until the port is open."}, false},
-		"new address":             {url, Statement{Words: "Move cp1 to 10.0.0.3."}, true},
-		"longer address":          {url, Statement{Words: "Move cp1 to 10.0.0.31."}, false},
+		"option of a command":     {port, Statement{Command: "curl --port 9"}, false},
+		"directory":               {dir, Statement{Words: "Move /old/etcd to /new/etcd."}, true},
+		"path below it":           {dir, Statement{Command: "ls /old/etcd/member /new/etcd/member"}, false},
+		"new address":             {url, Statement{Words: "Move cp1 from 10.0.0.1 to 10.0.0.3."}, true},
+		"address in a command":    {url, Statement{Command: `sed -i 's/\b10\.0\.0\.1\b/10.0.0.3/g' file`}, true},
+		"new value for another":   {url, Statement{Words: "Add the SAN 10.0.0.3."}, false},
+		"longer address":          {url, Statement{Words: "Move cp1 from 10.0.0.1 to 10.0.0.31."}, false},
 		"entry of a list lost":    {list, Statement{Words: "Move cp1 from 10.0.0.1 to 10.0.0.3."}, false},
 		"address in an image":     {registry, Statement{Words: "Move cp1 from 10.0.0.1 to 10.0.0.3."}, false},
 		"tag":                     {tag, Statement{Words: "Upgrade to v1.34.3."}, true},

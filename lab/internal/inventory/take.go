@@ -6,6 +6,7 @@ import (
 	"maps"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
@@ -78,7 +79,7 @@ func services(ctx context.Context, names ...string) Node {
 	for _, name := range names {
 		proc := "/proc/" + strings.TrimSpace(string(output(ctx, "systemctl", "show", "--value", "--property", "MainPID", name)))
 		commandLine := nulSeparated(proc + "/cmdline")
-		if len(commandLine) == 0 || !strings.HasSuffix(commandLine[0], "/"+name) {
+		if len(commandLine) == 0 || filepath.Base(commandLine[0]) != name {
 			continue
 		}
 		s := component("", commandLine)

@@ -40,22 +40,28 @@ func (r *Session) TakeBaseline(ctx context.Context) error {
 // beginPlan notes what a plan and its later ones announce. Before the first plan, it takes an inventory.
 func (r *Session) beginPlan(ctx context.Context, plan Plan) (err error) {
 	for _, p := range append([]Plan{plan}, plan.Later...) {
-		r.changes.statements = append(r.changes.statements, inventory.Statement{Words: p.Title + "\n" + p.Loses})
-		for _, step := range p.Steps {
-			s := inventory.Statement{Words: step.Text + "\n" + step.Brief.Note, Diff: step.Diff}
-			if n := r.cluster.Node(step.Node); n != nil {
-				s.Node = n.Name
-			}
-			if step.Changes() {
-				s.Command = step.Command
-			}
-			r.changes.statements = append(r.changes.statements, s)
-		}
+		r.changes.statements = append(r.changes.statements, p.statements()...)
 	}
 	if r.changes.healthy != nil && r.changes.broken == nil {
 		r.changes.broken, err = r.takeInventory(ctx, "before the plan", brokenPatience)
 	}
 	return err
+}
+
+// statements leaves out the commands that only check.
+func (p Plan) statements() []inventory.Statement {
+	all := []inventory.Statement{{Words: p.Title + "\n" + p.Loses}}
+	for _, step := range p.Steps {
+		s := inventory.Statement{Words: step.Text + "\n" + step.Brief.Note, Diff: step.Diff}
+		if !strings.Contains(step.Node, " ") { // such as "a control plane node"
+			s.Node, _, _ = strings.Cut(step.Node, ".")
+		}
+		if step.Changes() {
+			s.Command = step.Command
+		}
+		all = append(all, s)
+	}
+	return all
 }
 
 // CheckChanges returns an error if the plans have changed something that they did not announce.
