@@ -206,7 +206,7 @@ func TestEachCauseGetsAPlan(t *testing.T) {
 		if !slices.Equal(r.Find(x.Finding).Fix, x.Steps) {
 			t.Errorf("the cause of plan %d has other steps", i+1)
 		}
-		if last := x.Steps[len(x.Steps)-1]; strings.Contains(last.Text, "go on with the next plan") != (i == 0) {
+		if last := x.Steps[len(x.Steps)-1]; strings.Contains(last.Check, "renewed kube-system") != (i == 1) { // only the last can pass that check
 			t.Errorf("plan %d ends with %q", i+1, last.Text)
 		}
 	}

@@ -1,0 +1,110 @@
+package recovery_test
+
+import (
+	"errors"
+	"os"
+	"strings"
+	"testing"
+	"time"
+)
+
+const (
+	manifests    = "/etc/kubernetes/manifests/"
+	storedConfig = "/kubeadm-config.yaml"
+)
+
+// A fileEdit replaces a text in a file of a node. Without old it writes the file, and without either it removes it.
+type fileEdit struct{ file, old, new string }
+
+// incident unpacks a node of the corpus, and edits it.
+func incident(t *testing.T, name string, edits ...fileEdit) (root string) {
+	t.Helper()
+	root = unpacked(t, testdata+"corpus/"+name+".tar.zst")
+	for _, e := range edits {
+		switch {
+		case e.old != "":
+			replaceIn(t, root+e.file, e.old, e.new)
+		case e.new != "":
+			writeIn(t, root, e.file, e.new)
+		default:
+			if _, err := os.Stat(root + e.file); errors.Join(err, os.RemoveAll(root+e.file)) != nil {
+				t.Fatalf("cannot remove %s: %v", e.file, err)
+			}
+		}
+	}
+	return root
+}
+
+func breaks(component string) fileEdit {
+	return fileEdit{manifests + component + ".yaml", "  hostNetwork: true", "\thostNetwork: true"}
+}
+
+func addsFlag(component, flag string) fileEdit {
+	return fileEdit{manifests + component + ".yaml", "    - " + component + "\n", "    - " + component + "\n    - " + flag + "\n"}
+}
+
+// withoutTraces takes away all that shows a pod besides its manifest.
+var withoutTraces = []fileEdit{{file: "/crictl"}, {file: "/etcd"}, {file: "/var/log"}, {file: "/probe"}}
+
+func TestWhatKubeadmGenerates(t *testing.T) {
+	external := []fileEdit{{file: manifests + "etcd.yaml"}, {storedConfig, "    etcd:\n      local:", "    etcd:\n      external: {endpoints: ['https://192.0.2.21:2379']}\n    unused:\n      local:"}}
+	for name, c := range map[string]struct {
+		incident        string
+		edits           [][]fileEdit
+		plan, want, not string
+	}{
+		"the ConfigMap is edited, not uploaded": {"missing-san/cp1", nil, "reissue",
+			`--keep-cert-sans.*--rootfs.*kubeadm-merge.*cp /root/\S+apiserver\.\{key,crt\}.*get configmap kubeadm-config.*--as-config-map --add-cert-san.* replace -f`, `upload-config`},
+		"a renewal is compared first": {"certificates-expired/cp1", nil, "renew-certificates", `kubeadm version -o short\) == v1\.34\.3.*renew all --rootfs.*kubeadm-merge.*cp --parents -t /`, `new-subject`},
+		"a kubeadm that drops a group": {"certificates-expired/cp1", [][]fileEdit{{{"/listing/kubeadm-version.txt", "", "v1.34.8\n"}}}, "renew-certificates",
+			`subject of pki/apiserver-kubelet-client\.crt changes.*--new-subject apiserver-kubelet-client\.crt.*Restart.*create clusterrolebinding kubeadm:apiserver-kubelet-client`, ""},
+		"etcd keeps its version": {"untouched-one/cp1", [][]fileEdit{{breaks("etcd"), {"/listing/kubeadm-version.txt", "", "v1.37.2\n"}}}, "write-manifest",
+			`--stored-only.*phase etcd local --rootfs.*--from mirror-pod,container.* --set image=\S+/etcd:3\.6\.5-0`, ""},
+		"an edit that never ran is left": {"untouched-one/cp1", [][]fileEdit{{addsFlag("kube-scheduler", "--v=4"), breaks("kube-scheduler")}}, "write-manifest", `--from mirror-pod,container`, `--v=4`},
+		"flags of the broken file": {"untouched-one/cp1", [][]fileEdit{withoutTraces, {addsFlag("kube-scheduler", "--v=4"), breaks("kube-scheduler")}}, "write-manifest",
+			`keeps these settings of the old pod: --v\..*--from manifest --set --v=4`, ""},
+		"but not its fault": {"untouched-one/cp1", [][]fileEdit{withoutTraces, {addsFlag("kube-scheduler", "--profilng=false"), breaks("kube-scheduler")}}, "write-manifest",
+			`does not get the old --profilng.*--remove --profilng --set --profiling=false`, ""},
+		"a secret is copied on the node": {"untouched-one/cp1", [][]fileEdit{withoutTraces, {addsFlag("kube-apiserver", "--oidc-client-id=xxxxxxxx"), breaks("kube-apiserver")}}, "write-manifest",
+			`--require --oidc-client-id`, `xxxxxxxx`},
+		"an external etcd": {"untouched-one/cp1", [][]fileEdit{withoutTraces, external, {{manifests + "kube-apiserver.yaml", "127.0.0.1:2379", "192.0.2.21:2379"}, breaks("kube-scheduler")}}, "write-manifest",
+			`echo '\{.*192\.0\.2\.21.* > \S+/stored\.json.*kubeadm-config / --config-map`, ""},
+		"a kubelet with swap": {"kubelet-config-lost/cp1", [][]fileEdit{{{"/host/node.json", `"swaps": []`, `"swaps": [{"device": "/swap.img"}]`}}}, "kubelet-config", `failSwapOn: false|swapoff -a`, ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			var edits []fileEdit
+			for _, some := range c.edits {
+				edits = append(edits, some...)
+			}
+			expectAdvice(t, analyzed(t, time.Time{}, incident(t, c.incident, edits...)), c.plan, c.want, c.not)
+		})
+	}
+}
+
+func TestManifestGetsTheManualChangesOfOtherNodes(t *testing.T) {
+	lost := incident(t, "untouched-three/cp1", append([]fileEdit{breaks("kube-scheduler")}, withoutTraces...)...)
+	other := func(flags ...string) string {
+		edits := append([]fileEdit{}, withoutTraces...)
+		for _, flag := range flags {
+			edits = append(edits, addsFlag("kube-scheduler", flag))
+		}
+		return incident(t, "untouched-three/cp2", edits...)
+	}
+	expectAdvice(t, analyzed(t, time.Time{}, lost, other("--profiling=false", "--master=https://10.77.0.12:6443")), "write-manifest", `as on cp2: --profiling\..*--set --profiling=false`, `--master`)
+	expectAdvice(t, analyzed(t, time.Time{}, lost, other("--vmodule=xxxxxxxx")), "", `no plan is safe.*would lack --vmodule`, `kubeadm init phase control-plane scheduler --rootfs`)
+}
+
+func TestOnlyAdminConfHasExpiredInATable(t *testing.T) {
+	table := "root@cp1:~# kubeadm certs check-expiration\nCERTIFICATE   EXPIRES                  RESIDUAL TIME   CERTIFICATE AUTHORITY   EXTERNALLY MANAGED\n" +
+		"admin.conf    Dec 26, 2026 11:02 UTC   <invalid>       ca                      no\napiserver     Dec 26, 2027 11:02 UTC   364d            ca                      no\n"
+	dir, asOf := t.TempDir(), time.Date(2026, 12, 27, 0, 0, 0, 0, time.UTC)
+	writeIn(t, dir, "one.txt", table)
+	r := analyzed(t, asOf, dir+"/one.txt")
+	expectAdvice(t, r, "renew-certificates", `certs renew admin\.conf`, `kubelet|crictl|renew all`)
+	if f := r.HeadlineFinding(); f.Subject != "admin.conf" || f.Severity != "high" {
+		t.Errorf("the headline is about %s, at %s", f.Subject, f.Severity)
+	}
+	writeIn(t, dir, "all.txt", strings.Replace(table, "2027 11:02 UTC   364d     ", "2026 11:02 UTC   <invalid>", 1))
+	expectAdvice(t, analyzed(t, asOf, dir+"/all.txt"), "renew-certificates", `renew all.*Restart etcd`, "")
+}
