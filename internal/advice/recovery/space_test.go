@@ -30,6 +30,7 @@ func alarmedWith(t *testing.T, records string) (root string) {
 		}
 	}
 	replaceIn(t, root+"/etc/kubernetes/manifests/etcd.yaml", "=33554432", "=4194304")
+	replaceIn(t, root+"/host/processes.json", "=33554432", "=4194304")
 	if err := os.MkdirAll(root+"/var/lib/etcd/member/snap", 0o700); err != nil {
 		t.Fatal(err)
 	}
