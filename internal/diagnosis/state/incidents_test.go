@@ -72,3 +72,23 @@ func TestAMissingRoleBreaksTheClientThatIsDenied(t *testing.T) {
 		}
 	}
 }
+
+func TestNeverRanFrom(t *testing.T) {
+	second := func(n int) time.Time { return time.Unix(1_780_000_000+int64(n), 0) }
+	run := func(pod string, from, to int) Process {
+		return Process{Period: Period{second(from), second(to)}, Ended: true, Pod: pod}
+	}
+	for name, c := range map[string]struct {
+		later []Process
+		want  bool
+	}{
+		"a version that always exits":  {[]Process{run("b", 10, 11), run("b", 12, 13), run("c", 90, 900)}, true},
+		"one that waited for etcd":     {[]Process{run("b", 10, 11), run("b", 12, 13), run("b", 40, 900)}, false},
+		"one that came after the time": {[]Process{run("b", 30, 31), run("b", 32, 33)}, false},
+	} {
+		l := &Lane{Processes: append([]Process{run("a", -900, 0)}, c.later...)}
+		if got := l.NeverRanFrom(second(0), second(20)); got != c.want {
+			t.Errorf("%s: %t", name, got)
+		}
+	}
+}
