@@ -38,7 +38,7 @@ func unit(names ...string) func(*observation.Observation) bool {
 var (
 	everything = Cause{Step: look.Host("Run sudo coldplane analyze / on the node, which checks all usual causes. Or run the commands below, and add their output to this input.", "sudo coldplane analyze /")}
 	theRest    = Cause{Step: look.Host("If that shows no cause, run this on the node. It checks all usual causes.", "sudo coldplane analyze /")}
-	swap       = Cause{look.Host("If this lists swap, the kubelet does not start. Run swapoff -a, and take swap out of /etc/fstab.", "swapon --show"), has[*observation.Rows[hostfacts.Swap]]}
+	swap       = Cause{look.Host("If this lists swap, the kubelet does not start. Run swapoff -a, and take swap out of /etc/fstab. For zram, mask dev-zram0.swap and disable any zram service.", "swapon --show"), has[*observation.Rows[hostfacts.Swap]]}
 	address    = Cause{Step: look.Host("If the node lacks the advertised address, give it that address again.", "ip -brief address; sudo grep -H advertise-address= /etc/kubernetes/manifests/kube-apiserver.yaml")}
 	expiry     = Cause{look.Host("If this shows <invalid>, renew the certificates and restart the control plane.", "sudo kubeadm certs check-expiration"), has[observation.Expiry]}
 	cgroups    = Cause{look.Host("Check that containerd has the kubelet's cgroup driver. If this shows false, set SystemdCgroup = true in /etc/containerd/config.toml, and restart containerd and the kubelet.",

@@ -1,6 +1,6 @@
 # The everyday causes, their checks and their plans.
 "Run sudo coldplane analyze / on the node, which checks all usual causes. Or run the commands below, and add their output to this input.": "노드에서 sudo coldplane analyze / 명령을 실행하십시오. 흔한 원인을 모두 검사합니다. 또는 아래 명령을 실행하고 그 출력을 이 입력에 추가하십시오."
-"If this lists swap, the kubelet does not start. Run swapoff -a, and take swap out of /etc/fstab.": "스왑이 나오면 kubelet이 시작되지 않습니다. swapoff -a를 실행하고 /etc/fstab에서 스왑을 빼십시오."
+"If this lists swap, the kubelet does not start. Run swapoff -a, and take swap out of /etc/fstab. For zram, mask dev-zram0.swap and disable any zram service.": "스왑이 나오면 kubelet이 시작되지 않습니다. swapoff -a를 실행하고 /etc/fstab에서 스왑을 빼십시오. zram이라면 dev-zram0.swap을 마스크하고 zram 서비스를 모두 비활성화하십시오."
 "If the node lacks the advertised address, give it that address again.": "노드에 광고 주소가 없으면 그 주소를 다시 부여하십시오."
 "If this shows <invalid>, renew the certificates and restart the control plane.": "<invalid>가 나오면 인증서를 갱신하고 컨트롤 플레인을 재시작하십시오."
 "Check that containerd has the kubelet's cgroup driver. If this shows false, set SystemdCgroup = true in /etc/containerd/config.toml, and restart containerd and the kubelet.": "containerd의 cgroup 드라이버가 kubelet과 같은지 확인하십시오. false가 나오면 /etc/containerd/config.toml에서 SystemdCgroup = true로 설정하고 containerd와 kubelet을 재시작하십시오."

@@ -8,6 +8,7 @@
 "a port that etcd does not listen on": "etcd가 수신하지 않는 포트"
 "etcd already has a member with this server's name (lost data or duplicate name).": "etcd에 이 서버와 이름이 같은 멤버가 이미 있습니다(데이터 유실 또는 이름 중복)."
 "it rejects a flag": "플래그를 거부하여"
+"If this lists swap, the kubelet does not start. Run swapoff -a, and take swap out of /etc/fstab.": "스왑이 나오면 kubelet이 시작되지 않습니다. swapoff -a를 실행하고 /etc/fstab에서 스왑을 빼십시오."
 "swap is enabled": "swap이 켜져 있어"
 "the host uses cgroup v1": "호스트가 cgroup v1을 사용하여"
 "its configuration file cannot be read": "구성 파일을 읽을 수 없어"
