@@ -2,10 +2,12 @@ about: A flag with a typo was added to kubeadm-config, and kubeadm wrote it into
 cluster: one
 break:
   - run: |
-      coldplane kubeadm-config / --set-arg kube-controller-manager:terminated-pod-gc-treshold=100 --out /tmp/typo.yaml
-      kubeadm init phase upload-config kubeadm --config /tmp/typo.yaml
-      kubeadm init phase control-plane controller-manager --config /tmp/typo.yaml
-      rm /tmp/typo.yaml
+      fetch_kubeadm_config
+      arg='- {name: terminated-pod-gc-treshold, value: "100"}'
+      grep -q v1beta4 $kubeadm_config || arg='  terminated-pod-gc-treshold: "100"'
+      edit $kubeadm_config "/^controllerManager:/,/extraArgs:/s/extraArgs:/&\n  $arg/"
+      kubeadm init phase upload-config kubeadm --config $kubeadm_config
+      kubeadm init phase control-plane controller-manager --config $kubeadm_config
 wait:
   - until: crashed kube-controller-manager
 expect:
