@@ -30,14 +30,16 @@ func (c *cluster) clearWay(p *plan) *report.Finding {
 	}
 	x := &fitting{cluster: c, plan: p, own: p.actions, tried: map[string]bool{}}
 	for _, f := range c.open(p) {
-		if c.failsChecks(f) && (!c.covers(p, f) || isParked(f)) {
-			if !x.repair(f) && isParked(f) {
-				return f
-			}
+		isLeft := !c.covers(p, f) || isParked(f) // an earlier repair may have covered it
+		if isLeft && c.failsChecks(f) && !x.repair(f) && isParked(f) {
+			return f
 		}
 	}
 	for {
 		d := c.draft(p)
+		if !d.ok { // there is no plan anyway
+			return nil
+		}
 		f := x.inTheWay(d)
 		switch {
 		case f == nil:
@@ -86,6 +88,10 @@ func (x *fitting) repair(f *report.Finding) bool {
 	if r == nil {
 		return false
 	}
+	if len(r.actions) == 0 { // the plan does that anyway
+		p.fixes = append(p.fixes, f)
+		return true
+	}
 	before, title := *p, r.title
 	if x.repairs = append(x.repairs, r); x.Kubeadm {
 		x.first = x.join(p, x.own, x.repairs)
@@ -99,7 +105,7 @@ func (x *fitting) repair(f *report.Finding) bool {
 	p.fixes, p.note = slices.Concat(p.fixes, r.fixes, []*report.Finding{f}), msg.Sentences(p.note, r.note)
 	if isSameFault(f, x.root()) && r.name == p.name {
 		p.alsoOn = union(p.alsoOn, []string{x.where(f).name})
-	} else if slices.Contains(x.causes, f) && len(r.actions) > 0 && title != "" {
+	} else if slices.Contains(x.causes, f) && title != "" {
 		p.alsoDoes = union(p.alsoDoes, []msg.Text{title})
 	}
 	return true

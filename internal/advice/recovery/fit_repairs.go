@@ -2,6 +2,7 @@ package recovery
 
 import (
 	"cmp"
+	"path"
 	"slices"
 
 	"coldplane/internal/model/component"
@@ -111,6 +112,12 @@ func (c *cluster) adapt(p, repair *plan) *plan {
 			}
 			if a = place; !fits || place.dropsMembers() {
 				return nil
+			}
+		case editFile: // a forecast names a manifest in the place to which the plan moves it
+			if pod := x.node.pod(x.component); pod != nil && path.Dir(x.changes[0].Path) == x.node.pods.Path && !x.node.has(x.changes[0].Path) {
+				x.changes = slices.Clone(x.changes)
+				x.changes[0].Path = pod.File().Origin
+				a = x
 			}
 		case writeManifest:
 			if p.stops(x.node) { // the plan would not know the pod that it has to stop and start

@@ -3,6 +3,7 @@ package recovery_test
 import (
 	"errors"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -53,9 +54,9 @@ func TestWhatKubeadmGenerates(t *testing.T) {
 		edits           [][]fileEdit
 		plan, want, not string
 	}{
-		"the ConfigMap is edited, not uploaded": {"missing-san/cp1", nil, "reissue",
-			`--keep-cert-sans.*--rootfs.*kubeadm-merge.*cp /root/\S+apiserver\.\{key,crt\}.*get configmap kubeadm-config.*--as-config-map --add-cert-san.* replace -f`, `upload-config`},
-		"a renewal is compared first": {"certificates-expired/cp1", nil, "renew-certificates", `kubeadm version -o short\) == v1\.34\.3.*renew all --rootfs.*kubeadm-merge.*cp --parents -t /`, `new-subject`},
+		"the ConfigMap is edited, not uploaded": {"restored-into-new-directory/cp1", nil, "align-kubeadm-config", `get configmap kubeadm-config.*--as-config-map --etcd-data-dir.* replace -f`, `upload-config`},
+		"a certificate keeps its SANs":          {"missing-san/cp1", nil, "reissue", `--keep-cert-sans.*--rootfs.*kubeadm-merge.*cp /root/\S+apiserver\.\{key,crt\}`, `--replace`},
+		"a renewal is compared first":           {"certificates-expired/cp1", nil, "renew-certificates", `kubeadm version -o short\) == v1\.34\.3.*renew all --rootfs.*kubeadm-merge.*cp --parents -t /`, `new-subject`},
 		"a kubeadm that drops a group": {"certificates-expired/cp1", [][]fileEdit{{{"/listing/kubeadm-version.txt", "", "v1.34.8\n"}}}, "renew-certificates",
 			`subject of pki/apiserver-kubelet-client\.crt changes.*--new-subject apiserver-kubelet-client\.crt.*Restart.*create clusterrolebinding kubeadm:apiserver-kubelet-client`, ""},
 		"etcd keeps its version": {"untouched-one/cp1", [][]fileEdit{{breaks("etcd"), {"/listing/kubeadm-version.txt", "", "v1.37.2\n"}}}, "write-manifest",
@@ -69,7 +70,8 @@ func TestWhatKubeadmGenerates(t *testing.T) {
 			`--require --oidc-client-id`, `xxxxxxxx`},
 		"an external etcd": {"untouched-one/cp1", [][]fileEdit{withoutTraces, external, {{manifests + "kube-apiserver.yaml", "127.0.0.1:2379", "192.0.2.21:2379"}, breaks("kube-scheduler")}}, "write-manifest",
 			`echo '\{.*192\.0\.2\.21.* > \S+/stored\.json.*kubeadm-config / --config-map`, ""},
-		"a kubelet with swap": {"kubelet-config-lost/cp1", [][]fileEdit{{{"/host/node.json", `"swaps": []`, `"swaps": [{"device": "/swap.img"}]`}}}, "kubelet-config", `failSwapOn: false|swapoff -a`, ""},
+		"a kubelet with swap": {"reset-half-restored/cp1", [][]fileEdit{{{"/host/node.json", `"swaps": []`, `"swaps": [{"device": "/swap.img"}]`}}}, "restore-snapshot",
+			`kubelet-start.*failSwapOn: false.*maxPods: .*start etcd on the restored.*phase kubelet-config.*failSwapOn: false`, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -77,7 +79,11 @@ func TestWhatKubeadmGenerates(t *testing.T) {
 			for _, some := range c.edits {
 				edits = append(edits, some...)
 			}
-			expectAdvice(t, analyzed(t, time.Time{}, incident(t, c.incident, edits...)), c.plan, c.want, c.not)
+			r := analyzed(t, time.Time{}, incident(t, c.incident, edits...))
+			expectAdvice(t, r, c.plan, c.want, c.not)
+			for _, fault := range slices.Concat(faultsOfForms(r), checksThatPassAlone(t, r), outsideTheFrame(r)) {
+				t.Error(fault)
+			}
 		})
 	}
 }
@@ -91,7 +97,7 @@ func TestManifestGetsTheManualChangesOfOtherNodes(t *testing.T) {
 		}
 		return incident(t, "untouched-three/cp2", edits...)
 	}
-	expectAdvice(t, analyzed(t, time.Time{}, lost, other("--profiling=false", "--master=https://10.77.0.12:6443")), "write-manifest", `as on cp2: --profiling\..*--set --profiling=false`, `--master`)
+	expectAdvice(t, analyzed(t, time.Time{}, lost, other("--profiling=false", "--master=https://10.77.0.12:6443")), "write-manifest", `expect this risk \(STA205\).*as on cp2: --profiling\..*--set --profiling=false`, `--set --master`)
 	expectAdvice(t, analyzed(t, time.Time{}, lost, other("--vmodule=xxxxxxxx")), "", `no plan is safe.*would lack --vmodule`, `kubeadm init phase control-plane scheduler --rootfs`)
 }
 

@@ -35,10 +35,9 @@ const (
 	hostStage
 	runtimeStage
 	kubeletStage
-	placeStage // a manifest must be in place to be edited
 	rewriteStage
-	editStage // it finds its lines in a file that has changed
-	duplicateStage
+	editStage  // it finds its lines in a file that has changed
+	placeStage // a manifest is repaired before it takes effect
 	startStage
 )
 
@@ -113,7 +112,7 @@ func (j *joint) takeLocal(a action) bool {
 	case editFile:
 		j.changeOf(a, x.node, x.component, editStage)
 	case moveAside:
-		j.changeOf(a, x.node, cmp.Or(x.replaces(), component.Kubelet), duplicateStage)
+		j.changeOf(a, x.node, cmp.Or(x.replaces(), component.Kubelet), placeStage)
 	case startService:
 		stage := startStage
 		if x.component == component.Runtime {

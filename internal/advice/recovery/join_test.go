@@ -36,7 +36,7 @@ func TestPlanPutsNoFaultIntoEffect(t *testing.T) {
 func TestReturnedManifestIsCheckedFirst(t *testing.T) {
 	for flag, c := range map[string]struct{ plan, want string }{
 		"--profiling=false":     {"return-manifests", `back into the kubelet`},
-		"--profilng=false":      {"return-manifests", `back into the kubelet.*Change --profilng to --profiling.*Restart kube-scheduler`},
+		"--profilng=false":      {"return-manifests", `Change --profilng to --profiling.*back into the kubelet.*Restart kube-scheduler`},
 		"--secure-port=several": {"", `no plan is safe.*another fault \(STA203\).*secure-port`},
 	} {
 		const manifest, parked = "etc/kubernetes/manifests/kube-scheduler.yaml", "etc/kubernetes/kube-scheduler.yaml"
@@ -71,12 +71,12 @@ func TestSameFaultOnSeveralNodesHasOnePlan(t *testing.T) {
 
 func TestChecksAskAboutTheEffect(t *testing.T) {
 	for input, want := range map[string]string{
-		"wrong-etcd-port":            `ps -wwo args= -C kube-apiserver\) == \*etcd-servers=https://127\.0\.0\.1:2379\*`,
-		"duplicate-manifest":         `replaced \S+ kube-apiserver`,
-		"certificates-expired":       `replaced \S+ etcd kube-apiserver kube-controller-manager kube-scheduler`,
-		"etcd-env-value":             `restarted \S+ etcd`,
-		"containerd-2-sandbox-image": `containerd config dump`,
-		"missing-san":                `kubeadm-config - --check --add-cert-san`,
+		"wrong-etcd-port":             `ps -wwo args= -C kube-apiserver\) == \*etcd-servers=https://127\.0\.0\.1:2379\*`,
+		"duplicate-manifest":          `restarted \S+ kubelet`,
+		"certificates-expired":        `replaced \S+ etcd kube-apiserver kube-controller-manager kube-scheduler`,
+		"etcd-env-value":              `restarted \S+ etcd`,
+		"containerd-2-sandbox-image":  `containerd config dump`,
+		"restored-into-new-directory": `kubeadm-config - --check --etcd-data-dir`,
 	} {
 		checks := ""
 		for _, step := range analyzed(t, time.Time{}, testdata+"corpus/"+input).Verdict.Do {

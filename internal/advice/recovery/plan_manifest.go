@@ -340,8 +340,9 @@ func (s kubeadmScript) writeManifest(a writeManifest) bool {
 func (s kubeadmScript) saveContainer(g generation, pod *rebuiltPod) []string {
 	for _, r := range pod.remnants {
 		if r.Source == podsettings.LastContainer && shell.Object(r.Container) == r.Container && !s.Docker() {
-			dir := s.rootOf(g) + "/crictl"
-			return []string{"mkdir -p " + dir, "{ crictl inspect " + r.Container + " > " + dir + "/inspect-last.json || true; }"}
+			const shown = 13 // digits, as by crictl ps
+			dir, short := s.rootOf(g)+"/crictl", r.Container[:min(len(r.Container), shown)]
+			return []string{"mkdir -p " + dir, "{ crictl inspect " + short + " > " + dir + "/inspect-last.json || true; }"}
 		}
 	}
 	return nil

@@ -136,7 +136,6 @@
 "Turn swap off, also for later boots. The kubelet does not start with it.": "스왑을 끄고 재부팅 후에도 꺼져 있게 하십시오. 스왑이 켜져 있으면 kubelet이 시작되지 않습니다."
 "If the host swaps to zram, also run systemctl mask dev-zram0.swap, and disable any zram service.": "호스트가 zram을 스왑으로 쓴다면 systemctl mask dev-zram0.swap도 실행하고 zram 서비스를 모두 비활성화하십시오."
 "%s. Otherwise %s does not start again.": "%s. 그러지 않으면 %s이(가) 다시 시작되지 않습니다."
-"Write kubeadm's default configuration for the kubelet, which does not start without one.": "kubelet은 설정 없이 시작되지 않으므로 kubeadm의 기본 설정을 작성하십시오."
 "Back up the credentials and issue a new kubelet.conf. The kubelet does not start with the old one.": "자격 증명을 백업하고 kubelet.conf를 새로 발급하십시오. 기존 파일로는 kubelet이 시작되지 않습니다."
 "Stop etcd on %s, and join them to the new cluster on %s": "%s의 etcd를 중지하고 %s의 새 클러스터에 조인"
 "Their etcd must be stopped before this member restarts.": "이 멤버를 재시작하기 전에 그 노드들의 etcd를 중지해야 합니다."

@@ -221,3 +221,7 @@
 "A controller lost its leader lease because the API server or etcd did not respond in time.": "API 서버나 etcd가 제때 응답하지 않아 컨트롤러가 리더 리스를 잃었습니다."
 "The input has the log, and no check explains it. Write the digest, which is redacted, and give it to a colleague or an assistant.": "입력에 로그가 있지만 어떤 검사로도 설명되지 않습니다. 민감한 값을 가린 다이제스트를 만들어 동료나 어시스턴트에게 전달하십시오."
 "In the file that the error names, change apiVersion to one that this release supports, such as audit.k8s.io/v1 for an audit policy. Keep the file and its flag.": "오류에 나온 파일에서 apiVersion을 이 릴리스가 지원하는 값으로 바꾸십시오. 감사 정책이라면 audit.k8s.io/v1입니다. 파일과 플래그는 그대로 두십시오."
+"Write the manifest of %s from kubeadm-config. Add back any manual changes that the old file had.": "kubeadm-config로 %s의 매니페스트를 생성하십시오. 이전 파일에 있던 수동 변경은 다시 추가하십시오."
+"Start the kubelet with kubeadm's default configuration, so that the API server comes back.": "API 서버가 돌아오도록 kubeadm의 기본 설정으로 kubelet을 시작하십시오."
+"Check whether the control plane works again. The other fault may prevent that, so go on with the next plan in any case.": "컨트롤 플레인이 다시 동작하는지 확인하십시오. 다른 장애 때문에 아직 동작하지 않을 수 있으므로 결과와 관계없이 다음 계획을 진행하십시오."
+"Write kubeadm's default configuration for the kubelet, which does not start without one.": "kubelet은 설정 없이 시작되지 않으므로 kubeadm의 기본 설정을 작성하십시오."
