@@ -1,6 +1,7 @@
 package balancer
 
 import (
+	"errors"
 	"fmt"
 	"net/netip"
 	"slices"
@@ -88,6 +89,9 @@ func addresses(value string, aliases Aliases) string {
 
 // upstream is an address, or a URL without its account, path and query.
 func upstream(value string, aliases Aliases) string {
+	if _, err := userinfo.Parse(value); errors.Is(err, userinfo.ErrUnescaped) { // the @ may as well be in the path
+		return masked
+	}
 	if m := proxyURL.FindStringSubmatch(userinfo.Strip(value)); m != nil {
 		return m[1] + keepIf(m[2] != "", addresses(m[2], aliases))
 	}

@@ -47,7 +47,7 @@ func Parse(text string) (*url.URL, error) {
 		return nil, err
 	}
 	u, err := url.Parse(text)
-	if err != nil || u.Host != want.Host {
+	if err != nil || u.User == nil || u.Host != want.Host {
 		return nil, ErrUnescaped
 	}
 	return u, nil

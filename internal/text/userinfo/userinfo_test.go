@@ -75,7 +75,7 @@ func TestStripAndSplit(t *testing.T) {
 }
 
 func TestParse(t *testing.T) {
-	for _, text := range []string{"https://ann:otter/1@h", "https://ann:1234/otter@h", "https://ann:otter%zz@h", "https://ann@example.org:12#otter@h"} {
+	for _, text := range []string{"https://h/otter@h", "https://ann:otter/1@h", "https://ann:1234/otter@h", "https://ann:otter%zz@h", "https://ann@example.org:12#otter@h"} {
 		if u, err := Parse(text); !errors.Is(err, ErrUnescaped) {
 			t.Errorf("%s: %v, %v", text, u, err)
 		}
