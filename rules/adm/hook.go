@@ -2,7 +2,6 @@ package adm
 
 import (
 	"net/netip"
-	"net/url"
 	"slices"
 	"strings"
 	"time"
@@ -15,6 +14,7 @@ import (
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
 	"coldplane/internal/text/msg"
+	"coldplane/internal/text/userinfo"
 	"coldplane/report"
 )
 
@@ -70,7 +70,7 @@ func (h *hook) behind(s *objects.Set) objects.Backend {
 		if c.URL == nil {
 			return objects.Backend{}
 		}
-		u, err := url.Parse(*c.URL)
+		u, err := userinfo.Parse(*c.URL)
 		if err != nil {
 			return objects.Backend{Dead: true, Known: true, Message: msg.Text("its URL is invalid")}
 		}

@@ -1,7 +1,6 @@
 package adm
 
 import (
-	"net/url"
 	"strings"
 
 	"coldplane/analyze"
@@ -11,6 +10,7 @@ import (
 	"coldplane/internal/model/config"
 	"coldplane/internal/model/defect"
 	"coldplane/internal/text/msg"
+	"coldplane/internal/text/userinfo"
 	"coldplane/report"
 )
 
@@ -33,7 +33,7 @@ func (k *plugin) socket() string {
 
 // reach resolves the endpoint (k8s.io/kms ParseEndpoint) in the API server's container.
 func (k *plugin) reach(api *config.Component) {
-	u, err := url.Parse(k.Endpoint)
+	u, err := userinfo.Parse(k.Endpoint)
 	if err == nil && u.Scheme == "unix" && u.Path != "" && !strings.HasPrefix(u.Path, "/@") {
 		k.At = api.Mount(u.Path)
 		k.Sidecar = api.Pod != nil && len(api.Pod.Spec.Containers) > 1

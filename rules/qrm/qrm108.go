@@ -3,7 +3,6 @@ package qrm
 import (
 	"cmp"
 	"net"
-	"net/url"
 	"slices"
 	"strings"
 	"time"
@@ -21,6 +20,7 @@ import (
 	"coldplane/internal/model/event"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
+	"coldplane/internal/text/userinfo"
 	"coldplane/report"
 	"coldplane/rules/said"
 )
@@ -315,7 +315,7 @@ const loopbacks = 2
 func addresses(p *analyze.Pass) (known map[string]bool, members int) {
 	known = map[string]bool{"127.0.0.1": true, "::1": true}
 	add := func(raw string) {
-		if u, err := url.Parse(raw); err == nil && u.Hostname() != "" {
+		if u, err := userinfo.Parse(raw); err == nil && u.Hostname() != "" {
 			known[u.Hostname()] = true
 		}
 	}

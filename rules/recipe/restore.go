@@ -3,13 +3,13 @@ package recipe
 import (
 	"cmp"
 	"fmt"
-	"net/url"
 	"slices"
 	"strings"
 
 	"coldplane/analyze/etcdstore"
 	"coldplane/internal/advice/bump"
 	"coldplane/internal/advice/etcdsteps"
+	"coldplane/internal/text/userinfo"
 )
 
 // A Restore is what the commands that bring one snapshot back on every node
@@ -76,14 +76,14 @@ func (r Restore) initialCluster(members []etcdstore.Member) (s string, ok bool) 
 
 // unusable reports a peer URL that says nothing to other members.
 func (r Restore) unusable(raw string) bool {
-	u, err := url.Parse(raw)
+	u, err := userinfo.Parse(raw)
 	return err != nil || u.Host == "" || Loopback(raw) && !r.Local
 }
 
 // Loopback reports a URL whose host is this machine by its usual names: what a
 // restore without options writes. Other addresses of 127/8 are chosen on purpose.
 func Loopback(raw string) bool {
-	u, err := url.Parse(raw)
+	u, err := userinfo.Parse(raw)
 	if err != nil {
 		return false
 	}

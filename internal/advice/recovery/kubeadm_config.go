@@ -43,17 +43,18 @@ func (s kubeadmScript) rootOf(g generation) string { return s.work + "/" + g.nam
 // draft runs kubeadm, which sees and changes none of the node's files. It follows configFile.
 func (s kubeadmScript) draft(g generation) []string {
 	root := s.rootOf(g)
-	commands := []string{"install -D -t " + root + " " + s.kept("kubeadm.yaml")}
-	if len(g.given) > 0 {
-		commands = append(commands, "cp -pRL --parents "+strings.Join(g.given, " ")+" "+root)
+	var commands []string
+	if len(g.given) > 0 { // with -p, this fails in coreutils 9.1
+		commands = []string{"mkdir -p " + root, "cp -RL --parents " + strings.Join(g.given, " ") + " " + root}
 	}
+	commands = append(commands, "install -D -t "+root+" "+s.kept("kubeadm.yaml")) // only what kubeadm writes is newer
 	return slices.Concat(commands, g.before, []string{g.command + " --rootfs " + root + " --config /kubeadm.yaml"})
 }
 
 // generate is draft for files that take the place of others. The commands that install them must follow in the same step.
 func (s kubeadmScript) generate(n *node, g generation) []string {
 	s.needCommand(n, "coldplane kubeadm-merge")
-	return append(s.draft(g), runbook.Guard("coldplane kubeadm-merge "+s.rootOf(g)+g.merge, "this plan did not expect that, and has installed nothing: run coldplane collect, and analyze that bundle"))
+	return append(s.draft(g), runbook.Guard("coldplane kubeadm-merge "+s.rootOf(g)+g.merge, "nothing was installed: run coldplane collect, and analyze that bundle"))
 }
 
 // patches are the files of a node that kubeadm applies to what it writes.

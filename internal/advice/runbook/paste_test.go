@@ -23,8 +23,7 @@ func TestCheckWaitsForALimitedTime(t *testing.T) {
 		"echo starting":                    "has failed. starting\n1\n",
 		"{ echo ready; false; }":           "has failed. ready\n1\n",
 	} {
-		steps := (&Plan{Steps: []Step{{Role: Preconditions}, {Check: Check{Command: check, Expect: "ready"}.Until(3000, "etcd")}}}).Render()
-		Shorten(&steps[1], 600)
+		steps := (&Plan{Steps: []Step{{Role: Preconditions}, {Check: Check{Command: check, Expect: "ready"}.Until(600, "etcd")}}}).Render()
 		out := paste(t, "sleep() { SECONDS=$((SECONDS+100)); }", steps[0].Command, steps[1].Check, "echo $?")
 		if !strings.HasPrefix(out, "Waiting for etcd: up to ") || !strings.HasSuffix(out, want) {
 			t.Errorf("%s: %q; want %q", check, out, want)

@@ -2,7 +2,6 @@ package blame
 
 import (
 	"encoding/json"
-	"net/url"
 	"slices"
 	"strings"
 	"unicode"
@@ -241,7 +240,7 @@ func parts(value string) []string {
 		if k, v, ok := strings.Cut(item, "="); ok {
 			out, item = append(out, k, v), v
 		}
-		if u, err := url.Parse(item); err == nil && u.Host != "" {
+		if u, err := userinfo.Parse(item); err == nil && u.Host != "" {
 			out = append(out, u.Host)
 		}
 	}

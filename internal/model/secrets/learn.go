@@ -204,7 +204,8 @@ func (l *learner) unit(text []byte) {
 	}
 }
 
-var looseSetting = lazyregexp.New(`(--[\w-]+=[^\s"']+)|(\bvalue|[\w.-]+\.[a-z]+/[\w.-]+)["']?:[ \t]*["']?([^\n"']+)`)
+// looseSetting also matches an image with a tag, without a group, because that looks like an annotation.
+var looseSetting = lazyregexp.New(`\bimage:[ \t]*["']?[\w.:/-]+:v?\d[\d.-]*\b|(--[\w-]+=[^\s"']+)|(\bvalue|[\w.-]+\.[a-z]+/[\w.-]+)["']?:[ \t]*["']?([^\n"']+)`)
 
 // invalidYAML finds flags, variables and annotations by their form. The collector keeps no value
 // of such a file, but a report has to show the line that is wrong.
@@ -212,7 +213,7 @@ func (l *learner) invalidYAML(text string) {
 	for _, m := range looseSetting.FindAllStringSubmatch(text, -1) {
 		if m[1] != "" {
 			l.arguments(m[1:2])
-		} else {
+		} else if m[2] != "" {
 			l.settings = append(l.settings, setting{m[2], strings.TrimSpace(m[3])})
 		}
 	}

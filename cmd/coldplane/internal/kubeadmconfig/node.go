@@ -76,7 +76,7 @@ func (n Node) endpoint(controlPlaneEndpoint string) (address, port string) {
 		return n.setting(staticpod.APIServer, "advertise-address"), n.setting(staticpod.APIServer, "secure-port")
 	}
 	first, _, _ := strings.Cut(n.setting(staticpod.Etcd, "advertise-client-urls"), ",")
-	if u, err := url.Parse(first); err == nil && nodeAddress(u.Hostname()) {
+	if u, err := userinfo.Parse(first); err == nil && nodeAddress(u.Hostname()) {
 		address = u.Hostname()
 	}
 	shared := (&url.URL{Host: controlPlaneEndpoint}).Hostname()

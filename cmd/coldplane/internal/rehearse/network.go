@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"net"
 	"net/netip"
-	"net/url"
 	"path"
 	"slices"
 	"strconv"
@@ -17,6 +16,7 @@ import (
 	"coldplane/analyze/host"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle/hostfacts"
+	"coldplane/internal/text/userinfo"
 )
 
 // adoptNetwork gives the stage the node's addresses, and takes the ports that its other programs hold.
@@ -93,7 +93,7 @@ func (n *node) podIP() string {
 // hostOf returns that of the first of some URLs, or "".
 func hostOf(urls string) string {
 	first, _, _ := strings.Cut(urls, ",")
-	u, err := url.Parse(first)
+	u, err := userinfo.Parse(first)
 	if err != nil || u.Host == "" {
 		return endpoint.Host(first) // etcd's client takes one without a scheme
 	}

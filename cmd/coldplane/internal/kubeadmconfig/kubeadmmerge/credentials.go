@@ -5,7 +5,6 @@ import (
 	"encoding/pem"
 	"errors"
 	"net/netip"
-	"net/url"
 	"slices"
 	"strings"
 
@@ -13,6 +12,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"coldplane/internal/evidence/distro"
+	"coldplane/internal/text/userinfo"
 )
 
 // Certificate returns the first certificate in a PEM file, or nil.
@@ -124,7 +124,7 @@ func (m *Merge) client(k *kubeconfig) *x509.Certificate {
 // isThisCluster reports a server for which the node's API server has a certificate. Any other may be
 // another node or another cluster, from which the file was copied.
 func (m *Merge) isThisCluster(c *clientv1.Cluster) bool {
-	server, err := url.Parse(c.Server)
+	server, err := userinfo.Parse(c.Server)
 	serving := Certificate(m.read(distro.Kubeadm.PKIDir + "/apiserver.crt"))
 	if err != nil || server.Scheme != "https" || serving == nil {
 		return false
