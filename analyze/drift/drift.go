@@ -203,7 +203,9 @@ func host(n *bundle.Node, m *staticpod.Dir) render.Host {
 			if f, ok := p.Setting("advertise-client-urls"); u == "" && ok {
 				u = f.Value
 			}
-			h.AdvertiseAddress = endpoint.Host(u)
+			if urls, _ := endpoint.List(u); len(urls) > 0 {
+				h.AdvertiseAddress = urls[0].Host
+			}
 		}
 	}
 	if p := m.Component(staticpod.ControllerManager); p != nil {

@@ -104,6 +104,10 @@ func (d *draft) reissues(f *report.Finding) bool {
 		switch a := unwrapped(a).(type) {
 		case reissue:
 			return a.node == n && a.file == file
+		case renew:
+			return a.node == n && issuedFiles[file].phase != "" && slices.Contains(expiry, f.Reason)
+		case reissueKubelet:
+			return a.node == n && ofKubelet(f)
 		case readdressCertificates:
 			return issuedFiles[file].phase != ""
 		}

@@ -112,7 +112,7 @@ func (s kubeadmScript) renew(n *node, files []string) bool {
 		}
 		text = msg.Sprintf("Back up the credentials and renew %s. No component reads it, so nothing restarts.", msg.List(names, 0))
 		if slices.Contains(files, adminConf) {
-			text = msg.Sentences(text, msg.Text("Update each ~/.kube/config that equals the old one."))
+			text = msg.Sentences(text, msg.Text("Copy the renewed admin.conf over each ~/.kube/config that equals the old one."))
 		}
 		for _, name := range names[1:] {
 			g.before = append(g.before, certs+" renew "+name+" --rootfs "+s.rootOf(g)+" --config /kubeadm.yaml")

@@ -242,11 +242,10 @@ func (r *rebuiltPod) differences() (options string, carried []string) {
 		value := r.want[setting]
 		usual, isDrafted := drafted[setting]
 		isUsual := isDrafted && (usual == value || !podsettings.Known(value)) || slices.Contains(defaults.CertVolumes(), strings.TrimPrefix(setting, podsettings.Mount))
-		isSpelled := strings.HasPrefix(setting, podsettings.Flag) || strings.HasPrefix(setting, podsettings.Mount) || setting == podsettings.Image
 		pinned := setting == podsettings.Image && r.draft.Name == staticpod.Etcd || slices.Contains(r.left, setting)
 		switch {
 		case isUsual && !pinned:
-		case isSpelled && printable(setting, value):
+		case podsettings.IsWiring(setting, value) && printable(setting, value):
 			options += " --set " + optionValue(setting+"="+value)
 		default:
 			options += " --require " + optionValue(setting)

@@ -93,7 +93,7 @@ func FromMirrorPod(c *analyze.Ctx, component string) *Remnant {
 			continue
 		}
 		r := &Remnant{Source: MirrorPod, Settings: Of(&pod), Volumes: pod.Spec.Volumes}
-		if set.Store.Scrubbed() {
+		if set.DB.Scrubbed() {
 			r.Settings.forgetScrubbed()
 		}
 		if len(r.Settings.Names(Flag)) == 0 { // a bundle of --level structure
@@ -109,11 +109,11 @@ func FromMirrorPod(c *analyze.Ctx, component string) *Remnant {
 
 // forgetScrubbed leaves the settings that a scrubbed database keeps, and the names of the variables.
 func (s Settings) forgetScrubbed() {
-	for name := range s {
+	for name, value := range s {
 		switch kind, _ := split(name); {
 		case kind == Env:
 			s[name] = masked.Unknown
-		case kind != Flag && kind != Mount && name != Image && name != "resources":
+		case !IsWiring(name, value):
 			delete(s, name)
 		}
 	}

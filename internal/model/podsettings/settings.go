@@ -155,3 +155,10 @@ func (s Settings) Names(prefix string) []string {
 
 // Known reports whether the input shows a value.
 func Known(value string) bool { return !strings.Contains(value, masked.Unknown) }
+
+// IsWiring reports a setting of a kind that a bundle keeps. The value of a flag may still be masked.
+func IsWiring(name, value string) bool {
+	kind, _ := split(name)
+	isPlainProbe := strings.HasSuffix(name, "Probe") && !strings.Contains(value, `"httpHeaders"`) && !strings.Contains(value, `"exec"`)
+	return kind == Flag || kind == Mount || name == Image || name == "resources" || isPlainProbe
+}

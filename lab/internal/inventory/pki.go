@@ -41,7 +41,7 @@ func parseCertificate(data []byte) (Source, error) {
 	for _, usage := range cert.ExtKeyUsage {
 		add("extended key usage", usage)
 	}
-	s["key usage"] = Item{Value: fmt.Sprint(cert.KeyUsage)}
+	s["key usage"] = Item{Value: fmt.Sprint(cert.KeyUsage &^ x509.KeyUsageKeyEncipherment)} // that comes with a key of RSA
 	if cert.IsCA {
 		s["CA"] = Item{Value: digest(data), Kind: Content}
 	} else {

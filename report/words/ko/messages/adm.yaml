@@ -243,7 +243,7 @@
 "Without its etcd member, the cluster would lose quorum.": "이 노드의 etcd 멤버가 없으면 클러스터가 쿼럼을 잃습니다."
 "The node is NotReady but still runs %s. Its Ready condition is %s.": "노드가 NotReady이지만 %s이(가) 아직 실행 중입니다. Ready 컨디션: %s."
 "the API serves the controllers, but refuses the administrator's credential": "API가 컨트롤러의 요청은 처리하지만 관리자의 자격 증명은 거부함"
-"Update each ~/.kube/config that equals the old one.": "이전 파일과 같은 ~/.kube/config를 모두 갱신하십시오."
+"Copy the renewed admin.conf over each ~/.kube/config that equals the old one.": "이전 admin.conf와 같은 ~/.kube/config를 모두 갱신된 admin.conf로 덮어쓰십시오."
 "The node appears Ready, but no control-plane component is running on it.": "노드가 Ready로 보이지만 실행 중인 컨트롤 플레인 구성 요소가 없습니다."
 "kubectl lists %d node as NotReady (%s). The input does not show what is running on it.": "kubectl 출력에서 노드 %d개가 NotReady입니다(%s). 그 노드에서 무엇이 실행 중인지는 입력에 없습니다."
 "kubectl lists %d nodes as NotReady (%s). The input does not show what is running on them.": "kubectl 출력에서 노드 %d개가 NotReady입니다(%s). 그 노드에서 무엇이 실행 중인지는 입력에 없습니다."

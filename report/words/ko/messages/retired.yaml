@@ -225,3 +225,4 @@
 "Start the kubelet with kubeadm's default configuration, so that the API server comes back.": "API 서버가 돌아오도록 kubeadm의 기본 설정으로 kubelet을 시작하십시오."
 "Check whether the control plane works again. The other fault may prevent that, so go on with the next plan in any case.": "컨트롤 플레인이 다시 동작하는지 확인하십시오. 다른 장애 때문에 아직 동작하지 않을 수 있으므로 결과와 관계없이 다음 계획을 진행하십시오."
 "Write kubeadm's default configuration for the kubelet, which does not start without one.": "kubelet은 설정 없이 시작되지 않으므로 kubeadm의 기본 설정을 작성하십시오."
+"Update each ~/.kube/config that equals the old one.": "이전 파일과 같은 ~/.kube/config를 모두 갱신하십시오."
