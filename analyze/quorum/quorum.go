@@ -149,13 +149,20 @@ type Seen struct {
 
 // Home is the node of the evidence that holds the member's data, or nil. What
 // was saved for the whole cluster has no node.
+// A member list names the member that answered, wherever it runs. So the node
+// that asked counts only if no node has the member's data or log.
 func (m *Member) Home() *bundle.Node {
-	for _, s := range m.Claims {
-		if s.Source.Self == m.ID && m.ID != 0 && s.Source.Node != nil && s.Source.Node.Name != "" && !s.Source.Snapshot {
-			return s.Source.Node
+	var asked *bundle.Node
+	for _, claim := range m.Claims {
+		switch s := claim.Source; {
+		case m.ID == 0, s.Self != m.ID, s.Node == nil, s.Node.Name == "", s.Snapshot:
+		case s.Kind != List:
+			return s.Node
+		case asked == nil:
+			asked = s.Node
 		}
 	}
-	return nil
+	return asked
 }
 
 // Label names a member for a message: name and id.

@@ -90,6 +90,16 @@ func TestView(t *testing.T) {
 	}
 }
 
+func TestHomeOfAnExternalMember(t *testing.T) {
+	v := view(t, map[string]string{
+		"nodes/cp1/etcdctl/member-list.json": `{"header":{"cluster_id":12,"member_id":10},"members":[{"ID":10,"name":"etcd1","peerURLs":["https://192.0.2.41:2380"]}]}`,
+		"nodes/etcd1/var/lib/etcd!wal":       "node a cluster c\nmember a name=etcd1 peer=https://192.0.2.41:2380\nconf add a\nstate\n",
+	})
+	if home := v.Clusters[0].Member(10).Home(); home == nil || home.Name != "etcd1" {
+		t.Errorf("home = %v, want etcd1", home)
+	}
+}
+
 func TestVersions(t *testing.T) {
 	for _, tt := range []struct {
 		s    string

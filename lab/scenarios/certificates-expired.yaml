@@ -5,7 +5,8 @@ break:
       expire_certificates
       kill_pod etcd kube-apiserver kube-controller-manager kube-scheduler
 wait:
-  - until: logged kube-apiserver 'certificate has expired' && api_down
+  # kubeadm does not issue the certificates for an external etcd, so the API server starts there.
+  - until: logged kube-apiserver 'certificate has expired' && api_down || logged kube-controller-manager 'certificate has expired'
 expect:
   reason: CertificateExpired
   plan: renew-certificates

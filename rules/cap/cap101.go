@@ -182,7 +182,7 @@ func raiser(ms []member, at member, a etcdstore.Alarm) member {
 // is full; nil when there is none.
 func roomier(ms []member, full member) *member {
 	for i, m := range ms {
-		if full.quota.Set && !m.quota.Off && float64(m.quota.Bytes) > 1.25*float64(max(full.quota.Bytes, full.s.Pages.DBSize)) {
+		if full.quota.Set && !m.quota.Off && !m.quota.Assumed && float64(m.quota.Bytes) > 1.25*float64(max(full.quota.Bytes, full.s.Pages.DBSize)) {
 			return &ms[i]
 		}
 	}
