@@ -94,7 +94,7 @@ func TestExpiredAdminConfAloneRestartsNothing(t *testing.T) {
 	for _, step := range r.Recovery.Steps {
 		commands += step.Command + "\n"
 	}
-	if !strings.Contains(commands, "phase kubeconfig admin") || !strings.Contains(commands, ".kube/config") || strings.Contains(commands, "stop_containers running") {
+	if !strings.Contains(commands, "certs renew admin.conf") || !strings.Contains(commands, ".kube/config") || strings.Contains(commands, "stop_containers running") {
 		t.Error(commands)
 	}
 }

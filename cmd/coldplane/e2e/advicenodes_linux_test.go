@@ -87,7 +87,7 @@ func TestAdvice(t *testing.T) {
 		rule, want, not string
 	}{
 		"stale configuration": {staleConfig, "HAV101", `^$`, ""},
-		"no API server":       {corpus("apiserver-manifest-missing"), "STA102", `--out \S+ &&\nkubeadm init phase control-plane apiserver`, `> \S*\.yaml`},
+		"no API server":       {corpus("apiserver-manifest-missing"), "STA102", `--out \S+ &&\n.*phase control-plane apiserver --rootfs /root/.*kubeadm-merge /root/.*\ninstall -m 600 `, `> \S*\.yaml`},
 		"no database":         {withoutEtcd, "STA102", `Do not start etcd unless`, `kubeadm init`},
 		"external etcd": {func(t *testing.T) string {
 			return attachment(t, "var/lib/etcd/member/snap/db", builtStore(t, fullStore), "etc/kubernetes/kubeadm-config.yaml", clusterConfig+
@@ -109,7 +109,7 @@ func TestAdvice(t *testing.T) {
 		"k3s": {func(t *testing.T) string {
 			return attachment(t, k3sServer+"db/etcd/member/snap/db", builtStore(t, fullStore), k3sServer+"db/etcd/name", "cp1")
 		}, "", `type -P etcdctl.*etcdctl snapshot save`, `kubeadm|systemctl status containerd`},
-		"kubeconfig":    {corpus("scheduler-kubeconfig"), "PKI303", `phase kubeconfig scheduler [^\n]*--kubeconfig-dir /root/.*stop_containers running kube-scheduler`, ""},
+		"kubeconfig":    {corpus("scheduler-kubeconfig"), "PKI303", `phase kubeconfig scheduler --rootfs /root/.*kubeadm-merge /root/.*stop_containers running kube-scheduler`, ""},
 		"tiny requests": {tinyRequests, "", `sed -i -e '\\\|--max-request-bytes=\|d'`, `postpones|To keep --max-request-bytes|--dry-run`},
 		"probe without a user": {func(t *testing.T) string {
 			c := filesOfCase(t, "untouched-one", "etcd")
@@ -131,7 +131,7 @@ func TestAdvice(t *testing.T) {
 
 func TestAdviceRenewalRestartsEveryPod(t *testing.T) {
 	got := advice(t, "PKI101", filesOfCase(t, "untouched-one", "etc/kubernetes/manifests/kube-scheduler.yaml").root, "--as-of", "2029-01-01T00:00:00Z")
-	expectText(t, got, `cp -pRL [^\n]*/etc/kubernetes/\{pki,[^\n]*&&\nkubeadm certs renew all.*stop_containers running etcd kube-apiserver kube-controller-manager &&`, "")
+	expectText(t, got, `cp -pRL [^\n]*/etc/kubernetes/\{pki,[^\n]*&&\n.*kubeadm certs renew all --rootfs .*kubeadm-merge /root/.*stop_containers running etcd kube-apiserver kube-controller-manager &&`, "")
 }
 
 func TestAdviceKubeadmConfig(t *testing.T) {

@@ -32,7 +32,7 @@ var jsonCommands = map[string][]string{
 	"unread":  {"get secret sealed -n shop $MADE/a.db"},
 	"inspect": {"inspect $BUNDLE"},
 	"rules":   {"rules"},
-	"certs":   {"certs $BUNDLE"},
+	"certs":   {"certs $BUNDLE", "certs ../../../testdata/corpus/lived-in-healthy"},
 	"diff":    {"diff $NODES/nodes/cp1 $NODES/nodes/cp2"},
 
 	// Since c12b6eab:

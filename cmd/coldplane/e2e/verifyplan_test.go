@@ -28,6 +28,11 @@ func TestVerifyPrintsARollBack(t *testing.T) {
 		if out, err := exec.CommandContext(t.Context(), "tar", "-C", root, "--exclude", "coldplane", "-xf", "../../../testdata/corpus/untouched-three/"+name+".tar.zst").CombinedOutput(); err != nil {
 			testenv.Missing(t, "needs tar with zstd: %s", out)
 		}
+		// A bundle has its links in the index, which is left out here.
+		issued, _ := filepath.Glob(filepath.Join(root, "var/lib/kubelet/pki/kubelet-client-*.pem"))
+		if err := os.Symlink(filepath.Base(issued[0]), filepath.Join(root, "var/lib/kubelet/pki/kubelet-client-current.pem")); err != nil {
+			t.Fatal(err)
+		}
 		nodes = append(nodes, root)
 	}
 	expect := func(cluster []string, wantCode int, want string) {
