@@ -34,7 +34,8 @@ func filesIn(t *testing.T, files map[string]string) string {
 func certificateOf(t *testing.T, name, group string, sans ...string) string {
 	t.Helper()
 	public, private, _ := ed25519.GenerateKey(rand.Reader)
-	template := &x509.Certificate{SerialNumber: big.NewInt(1), Subject: pkix.Name{CommonName: name, Organization: strings.Fields(group)}, DNSNames: sans}
+	template := &x509.Certificate{SerialNumber: big.NewInt(1), Subject: pkix.Name{CommonName: name, Organization: strings.Fields(group)}, DNSNames: sans,
+		BasicConstraintsValid: true, IsCA: name == "kubernetes"}
 	der, err := x509.CreateCertificate(rand.Reader, template, template, public, private)
 	if err != nil {
 		t.Fatal(err)
@@ -56,31 +57,40 @@ func TestKubeadmMerge(t *testing.T) {
 		inspected = `{"status": {"id": "ab12", "metadata": {"name": "kube-scheduler"}, "state": "CONTAINER_EXITED"},
 			"info": {"config": {"command": ["kube-scheduler", "--v=5"], "envs": [{"key": "GOGC", "value": "50"}]}}}`
 	)
+	const valid = "manifests/kube-controller-manager.yaml"
+	manager := strings.ReplaceAll(draft, "kube-scheduler", "kube-controller-manager")
 	serving, admin := certificateOf(t, "kube-apiserver", "", "cp1", "lb.example"), certificateOf(t, "kubernetes-admin", "kubeadm:cluster-admins")
 	node := filesIn(t, map[string]string{"pki/apiserver.crt": serving, manifest: strings.Replace(broken, "\n    - --cut=of", "\nx:\n    - --cut=of", 1),
 		"pki/apiserver-kubelet-client.crt": certificateOf(t, "client", "kubeadm:cluster-admins"), "pki/apiserver-etcd-client.crt": certificateOf(t, "client", "system:masters"),
+		"pki/ca.crt": certificateOf(t, "kubernetes", ""), valid: manager,
 		"admin.conf": kubeconfigOf("https://lb.example:8443", admin), "scheduler.conf": kubeconfigOf("https://cp2:6443", admin)})
 	for name, c := range map[string]struct {
 		file, content, options string
 		code                   int
 		has, lacks             string // in the errors, or else in the file afterwards
 	}{
-		"a lost SAN":            {"pki/apiserver.crt", certificateOf(t, "kube-apiserver", "", "cp1"), "", 1, "lose the SANs lb.example", ""},
-		"a further SAN":         {"pki/apiserver.crt", certificateOf(t, "kube-apiserver", "", "cp1", "lb.example", "new"), "", 0, "BEGIN", ""},
-		"a replaced file":       {"pki/apiserver.crt", certificateOf(t, "kube-apiserver", "", "cp2"), "--replace apiserver.crt", 0, "BEGIN", ""},
-		"a lost group":          {"pki/apiserver-kubelet-client.crt", certificateOf(t, "client", ""), "", 1, "subject would change", ""},
-		"an announced subject":  {"pki/apiserver-kubelet-client.crt", certificateOf(t, "client", ""), "--new-subject apiserver-kubelet-client.crt", 0, "BEGIN", ""},
-		"a group of etcd":       {"pki/apiserver-etcd-client.crt", certificateOf(t, "client", ""), "", 0, "BEGIN", ""},
-		"a server of one's own": {"admin.conf", kubeconfigOf("https://cp1:6443", admin), "", 0, "https://lb.example:8443", "cp1"},
-		"another node's server": {"scheduler.conf", kubeconfigOf("https://cp1:6443", admin), "", 0, "https://cp1:6443", "cp2"},
-		"another user":          {"admin.conf", kubeconfigOf("https://cp1:6443", serving), "", 1, "subject would change", ""},
-		"a broken manifest":     {manifest, draft, "--from manifest", 0, "--leader-elect=true\n    - --config=/etc/kubernetes/pki/s.yaml\n    - --v=2", "--cut"},
-		"its mounts":            {manifest, draft, "--from manifest", 0, "mountPath: /etc/kubernetes/pki", ""},
-		"a fault of it":         {manifest, draft, "--from manifest --remove --v --set --leader-elect=false", 0, "--leader-elect=false", "--v="},
-		"the last container":    {manifest, draft, "--from mirror-pod,container --require env:GOGC", 0, "--v=5\n    env:\n    - name: GOGC", "leader-elect"},
-		"an unknown value":      {manifest, draft, "--from mirror-pod --require --token-file", 1, "value of --token-file", ""},
-		"a missing directory":   {manifest, draft, "--set mount:/a=/srv/absent,ro", 1, "/srv/absent, which it mounts", ""},
-		"no generated file":     {"notes.txt", "", "", 2, "has no certificate", ""},
+		"a lost SAN":             {"pki/apiserver.crt", certificateOf(t, "kube-apiserver", "", "cp1"), "", 1, "lose the SANs lb.example", ""},
+		"a further SAN":          {"pki/apiserver.crt", certificateOf(t, "kube-apiserver", "", "cp1", "lb.example", "new"), "", 0, "BEGIN", ""},
+		"a replaced file":        {"pki/apiserver.crt", certificateOf(t, "kube-apiserver", "", "cp2"), "--replace apiserver.crt", 0, "BEGIN", ""},
+		"a lost group":           {"pki/apiserver-kubelet-client.crt", certificateOf(t, "client", ""), "", 1, "subject would change", ""},
+		"an announced subject":   {"pki/apiserver-kubelet-client.crt", certificateOf(t, "client", ""), "--new-subject apiserver-kubelet-client.crt", 0, "BEGIN", ""},
+		"a group of etcd":        {"pki/apiserver-etcd-client.crt", certificateOf(t, "client", ""), "", 0, "BEGIN", ""},
+		"a server of one's own":  {"admin.conf", kubeconfigOf("https://cp1:6443", admin), "", 0, "https://lb.example:8443", "cp1"},
+		"another node's server":  {"scheduler.conf", kubeconfigOf("https://cp1:6443", admin), "", 0, "https://cp1:6443", "cp2"},
+		"another user":           {"admin.conf", kubeconfigOf("https://cp1:6443", serving), "", 1, "subject would change", ""},
+		"a broken manifest":      {manifest, draft, "--from manifest", 0, "--leader-elect=true\n    - --config=/etc/kubernetes/pki/s.yaml\n    - --v=2", "--cut"},
+		"its mounts":             {manifest, draft, "--from manifest", 0, "mountPath: /etc/kubernetes/pki", ""},
+		"a fault of it":          {manifest, draft, "--from manifest --remove --v --set --leader-elect=false", 0, "--leader-elect=false", "--v="},
+		"the last container":     {manifest, draft, "--from mirror-pod,container --require env:GOGC", 0, "--v=5\n    env:\n    - name: GOGC", "leader-elect"},
+		"an unknown value":       {manifest, draft, "--from mirror-pod --require --token-file", 1, "value of --token-file", ""},
+		"a missing directory":    {manifest, draft, "--set mount:/a=/srv/absent,ro", 1, "/srv/absent, which it mounts", ""},
+		"another CA":             {"pki/ca.crt", certificateOf(t, "kubernetes", ""), "", 1, "another key", ""},
+		"a copy of the manifest": {valid, manager, "--set --v=4", 0, "--v=4", ""},
+		"less than a valid one":  {valid, strings.Replace(manager, ", --leader-elect=true", "", 1), "", 1, "would change --leader-elect", ""},
+		"an empty image":         {manifest, draft, "--set image=", 2, "the image is empty", ""},
+		"a relative mount":       {manifest, draft, "--set mount:a=", 2, "must be absolute", ""},
+		"an unknown setting":     {manifest, draft, "--set v=4", 2, "--set v=4: unknown setting", ""},
+		"no generated file":      {"notes.txt", "", "", 2, "has no certificate", ""},
 	} {
 		dir := filesIn(t, map[string]string{c.file: c.content, "/crictl/inspect-last.json": inspected})
 		code, _, got := command(t, append([]string{"kubeadm-merge", dir, "--root", node}, strings.Fields(c.options)...)...)

@@ -2,6 +2,7 @@ package podsettings
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"hash/crc32"
 	"path"
@@ -30,6 +31,20 @@ func (s Settings) Apply(pod *corev1.Pod, volumes []corev1.Volume) error {
 		}
 	}
 	return nil
+}
+
+// Validate reports what is wrong with a setting that is given as NAME=VALUE.
+func Validate(setting string) error {
+	name, value, ok := strings.Cut(setting, "=")
+	switch kind, key := split(name); {
+	case !ok || key == "":
+		return errors.New("expected NAME=VALUE")
+	case name == Image && value == "":
+		return errors.New("the image is empty")
+	case kind == Mount && !(path.IsAbs(key) && path.IsAbs(value)):
+		return errors.New("both paths must be absolute")
+	}
+	return set(&corev1.Pod{Spec: corev1.PodSpec{Containers: []corev1.Container{{}}}}, name, value, nil)
 }
 
 // split returns the beginning of a name, and the rest. A field has no beginning.
@@ -122,7 +137,7 @@ func set(pod *corev1.Pod, name, value string, volumes []corev1.Volume) error {
 		}
 		place, ok := fields(pod)[name]
 		if !ok {
-			return fmt.Errorf("unknown setting")
+			return errors.New("unknown setting")
 		}
 		return json.Unmarshal([]byte(value), place)
 	}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"reflect"
 	"slices"
 	"strings"
 
@@ -48,6 +49,7 @@ has no database: give it the ConfigMap with --config-map.
 
 With --as-config-map, INPUT is the ConfigMap as kubectl prints it, or - for stdin.
 The output is that ConfigMap with only the requested changes, for kubectl replace.
+An edit sorts the keys of the ClusterConfiguration and drops its comments.
 
 Exit codes:
   0    success
@@ -63,6 +65,11 @@ Exit codes:
     kubectl replace -f -`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
+			for _, name := range f.edit.CertSANs {
+				if !kubeadmedit.IsSAN(name) {
+					return usagef("give one IP address or DNS name in lowercase, without a scheme or a port", "--add-cert-san %q: kubeadm would reject it", name)
+				}
+			}
 			if f.asConfigMap || f.check {
 				return editConfigMap(e, g, f, args[0])
 			}
@@ -111,12 +118,18 @@ func configMapError(name string, err error) error {
 }
 
 func editError(err error) error {
+	if errors.Is(err, kubeadmedit.ErrCannotRename) {
+		return usagef("check the extraArgs, and use --set-arg and --remove-arg", "%v", err)
+	}
 	return usagef("valid components: kube-apiserver, kube-controller-manager, kube-scheduler, etcd", "%v", err)
 }
 
 func editConfigMap(e *env, g *globals, f *kubeadmConfigFlags, input string) error {
 	if f.keepSANs || f.kubelet || f.configMap != "" || f.node != "" {
 		return usagef("leave out --as-config-map and --check to use a node's files", "--keep-cert-sans, --kubelet, --config-map and --node need a node as INPUT")
+	}
+	if f.check && reflect.ValueOf(f.edit).IsZero() {
+		return usagef("name a change, such as --add-cert-san NAME", "--check has nothing to test")
 	}
 	to, err := newTarget(f.out)
 	if err != nil {
@@ -227,7 +240,7 @@ func runKubeadmConfig(ctx context.Context, e *env, g *globals, f *kubeadmConfigF
 			}
 			second = slices.Concat(second, []byte("---\n"), third)
 		}
-		if line := redact.Overwritten(second); line != "" && hasBundle(set) {
+		if line := redact.Overwritten(second); line != "" && hasBundle(set) && f.configMap == "" {
 			return &bundle.InputError{Path: input, What: "the configuration has redacted values and is not safe to use with kubeadm: " + line,
 				Hint: "run coldplane kubeadm-config / on the node, or use its mounted disk"}
 		}

@@ -2,7 +2,10 @@ package cli
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
+	"os"
+	"path/filepath"
 	"slices"
 
 	"github.com/spf13/cobra"
@@ -29,10 +32,11 @@ func newKubeadmMerge(e *env) *cobra.Command {
 and carry the node's own settings into them. Recovery plans run this before they
 install such files. It changes only DIR.
 
-  certificate  It must keep its subject and all its SANs.
+  certificate  It must keep its subject and all its SANs, and a CA its key.
   kubeconfig   Its certificate must keep its subject. It gets the old server, if the
                API server's certificate has that name.
   manifest     It gets the settings that --from, --remove and --set give, in this order.
+               If the node has a valid one, nothing else may change.
 
 A setting is named --FLAG, env:NAME, mount:PATH, image, or like a field such as
 resources, whose value is JSON. A mount's value is the path on the host, followed
@@ -69,6 +73,15 @@ func (f *kubeadmMergeFlags) run(ctx context.Context, e *env, dir string) error {
 		if !slices.Contains([]podsettings.Source{podsettings.MirrorPod, podsettings.LastContainer, podsettings.BrokenManifest}, podsettings.Source(name)) {
 			return usagef("use mirror-pod, container or manifest", "--from %s: unknown source", name)
 		}
+	}
+	for _, setting := range f.merge.Set {
+		if err := podsettings.Validate(setting); err != nil {
+			return usagef("coldplane kubeadm-merge --help lists the settings", "--set %s: %v", setting, err)
+		}
+	}
+	saved := filepath.Join(dir, "crictl/inspect-last.json") // empty if crictl did not find the container
+	if text, _ := os.ReadFile(saved); slices.Contains(f.from, string(podsettings.LastContainer)) && len(text) > 0 && !json.Valid(text) {
+		return &bundle.InputError{Path: saved, What: "not valid JSON", Hint: "save the output of crictl inspect again"}
 	}
 	set, err := bundle.Open(ctx, []string{f.root}, bundle.Options{})
 	if err != nil {

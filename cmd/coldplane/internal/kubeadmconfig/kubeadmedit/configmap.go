@@ -16,9 +16,11 @@ const key = "ClusterConfiguration"
 
 // Decode returns the ClusterConfiguration in a ConfigMap, or one that stands alone.
 func Decode(text []byte) (config map[string]any, err error) {
-	if err := yaml.Unmarshal(text, &config); err != nil {
+	var document any
+	if err := yaml.Unmarshal(text, &document); err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrNoConfigMap, err)
 	}
+	config, _ = document.(map[string]any)
 	data, _ := config["data"].(map[string]any)
 	if inner, ok := data[key].(string); ok {
 		return Decode([]byte(inner))

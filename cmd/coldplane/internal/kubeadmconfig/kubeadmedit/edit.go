@@ -4,8 +4,12 @@ package kubeadmedit
 import (
 	"errors"
 	"fmt"
+	"net"
+	"reflect"
 	"slices"
 	"strings"
+
+	"k8s.io/apimachinery/pkg/util/validation"
 )
 
 // An Edit is a set of changes. The zero value changes nothing.
@@ -47,7 +51,9 @@ func (e Edit) Apply(config map[string]any) error {
 			return err
 		}
 		if i >= len(e.Remove)+len(e.Set) {
-			rename(s["extraArgs"], flag, value)
+			if err := rename(s, flag, value); err != nil {
+				return err
+			}
 			continue
 		}
 		s["extraArgs"] = changed(s["extraArgs"], config["apiVersion"] == "kubeadm.k8s.io/v1beta3", flag, value, hasValue)
@@ -81,21 +87,56 @@ func withOnce[T comparable](list []T, item T) []T {
 	return append(list, item)
 }
 
-// rename gives a flag of extraArgs another name.
-func rename(args any, flag, name string) {
-	switch args := args.(type) {
-	case map[string]any:
-		if value, ok := args[flag]; ok {
-			delete(args, flag)
-			args[name] = value
-		}
-	case []any:
-		for _, a := range args {
-			if m, _ := a.(map[string]any); m["name"] == flag {
-				m["name"] = name
-			}
+// IsSAN reports whether kubeadm accepts a name in certSANs.
+func IsSAN(name string) bool {
+	return net.ParseIP(name) != nil || len(validation.IsDNS1123Subdomain(strings.TrimPrefix(name, "*."))) == 0
+}
+
+// ErrCannotRename means that extraArgs have neither name of a flag, or both with different values.
+var ErrCannotRename = errors.New("cannot rename")
+
+// rename gives a flag in the extraArgs of a component another name.
+func rename(settings map[string]any, flag, name string) error {
+	args := settings["extraArgs"]
+	byName, isMap := args.(map[string]any)
+	switch old, taken := valuesOf(args, flag), valuesOf(args, name); {
+	case old == nil && taken == nil:
+		return fmt.Errorf("%w %s: extraArgs do not have it", ErrCannotRename, flag)
+	case old == nil, flag == name:
+	case reflect.DeepEqual(old, taken):
+		settings["extraArgs"] = changed(args, isMap, flag, "", false)
+	case taken != nil:
+		return fmt.Errorf("%w %s: extraArgs already have %s, with another value", ErrCannotRename, flag, name)
+	case isMap:
+		delete(byName, flag)
+		byName[name] = old[0]
+	default:
+		for _, entry := range entriesOf(args, flag) {
+			entry["name"] = name
 		}
 	}
+	return nil
+}
+
+func valuesOf(args any, flag string) (values []any) {
+	if byName, _ := args.(map[string]any); byName[flag] != nil {
+		return []any{byName[flag]}
+	}
+	for _, entry := range entriesOf(args, flag) {
+		values = append(values, entry["value"])
+	}
+	return values
+}
+
+// entriesOf returns those of a flag, if extraArgs are a list.
+func entriesOf(args any, flag string) (entries []map[string]any) {
+	list, _ := args.([]any)
+	for _, a := range list {
+		if entry, _ := a.(map[string]any); entry["name"] == flag {
+			entries = append(entries, entry)
+		}
+	}
+	return entries
 }
 
 // changed returns extraArgs with a flag set or removed. They are a map in v1beta3 and a list later.

@@ -1,6 +1,7 @@
 package kubeadmmerge
 
 import (
+	"bytes"
 	"crypto/x509"
 	"encoding/pem"
 	"errors"
@@ -52,6 +53,9 @@ func (m *Merge) compare(file string, old, issued *x509.Certificate) {
 	}
 	if was, is := identity(file, old), identity(file, issued); was != is && !isAmong(m.NewSubject, file) {
 		m.refuse(file, "its subject would change from %q to %q", was, is)
+	}
+	if old.IsCA && !bytes.Equal(old.RawSubjectPublicKeyInfo, issued.RawSubjectPublicKeyInfo) {
+		m.refuse(file, "the CA would get another key")
 	}
 	if lost := slices.DeleteFunc(SANs(old), func(name string) bool { return slices.Contains(SANs(issued), name) }); len(lost) > 0 {
 		m.refuse(file, "it would lose the SANs %s", strings.Join(lost, ", "))

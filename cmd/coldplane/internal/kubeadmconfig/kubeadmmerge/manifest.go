@@ -2,7 +2,7 @@ package kubeadmmerge
 
 import (
 	"errors"
-	"fmt"
+	"slices"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
@@ -29,11 +29,11 @@ func (m *Merge) manifest(file string, generated []byte) ([]byte, error) {
 		delete(want, name)
 	}
 	for _, setting := range m.Set {
-		name, value, ok := strings.Cut(setting, "=")
-		if !ok {
-			return nil, fmt.Errorf("invalid setting %q: expected NAME=VALUE", setting)
-		}
+		name, value, _ := strings.Cut(setting, "=")
 		want[name] = value
+	}
+	if lost := m.lostSettings(pod.Name, want); len(lost) > 0 {
+		m.refuse(file, "it would change %s in the node's valid manifest", strings.Join(lost, ", "))
 	}
 	for _, name := range m.Require {
 		if _, has := want[name]; !has {
@@ -55,6 +55,20 @@ func (m *Merge) manifest(file string, generated []byte) ([]byte, error) {
 		return nil, err
 	}
 	return yaml.Marshal(pod)
+}
+
+// lostSettings are those of a valid manifest on the node that would change, although no option asks for that.
+func (m *Merge) lostSettings(component string, want podsettings.Settings) []string {
+	dir, err := staticpod.Manifests.Get(m.Node)
+	if err != nil || dir.Mirrored || dir.Component(component) == nil {
+		return nil
+	}
+	have := podsettings.Of(&dir.Component(component).Pod)
+	return slices.DeleteFunc(have.Names(""), func(name string) bool {
+		value, stays := want[name]
+		isSet := slices.ContainsFunc(m.Set, func(setting string) bool { return strings.HasPrefix(setting, name+"=") })
+		return stays && value == have[name] || isSet || slices.Contains(m.Remove, name)
+	})
 }
 
 func (m *Merge) exists(file string) bool {

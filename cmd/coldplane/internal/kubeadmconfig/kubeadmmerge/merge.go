@@ -53,7 +53,7 @@ func (m *Merge) Run() (Result, error) {
 		if err != nil {
 			return err
 		}
-		if bytes.Equal(generated, m.read("/"+name)) || isAmong(m.Replace, "/"+name) {
+		if isCopy := bytes.Equal(generated, m.read("/"+name)); isCopy && !isManifest(name) || isAmong(m.Replace, "/"+name) {
 			return nil
 		}
 		content, err := merge("/"+name, generated)
@@ -86,11 +86,13 @@ func (m *Merge) mergerOf(file string) func(file string, generated []byte) ([]byt
 		return m.certificate
 	case path.Ext(file) == ".conf":
 		return m.kubeconfig
-	case path.Base(path.Dir(file)) == "manifests":
+	case isManifest(file):
 		return m.manifest
 	}
 	return nil
 }
+
+func isManifest(file string) bool { return path.Base(path.Dir(file)) == "manifests" }
 
 // read returns a file of the node, or nil.
 func (m *Merge) read(file string) []byte {
