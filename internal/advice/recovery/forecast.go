@@ -13,19 +13,15 @@ import (
 
 // This file analyzes the nodes as a plan would leave them. The steps record their edits as they are written.
 
-// place records that a file has some content after the step.
+// place records that a file has some content after the step. An edit leaves dots for a value that it does not show.
 func (s *script) place(n *node, file, content string) {
+	content = strings.ReplaceAll(content, "=...\n", "="+masked.Unknown+"\n")
 	s.edits = append(s.edits, bundle.Edit{Node: n.files, Origin: file, Content: []byte(content)})
 }
 
 // remove records that a file is gone after the step.
 func (s *script) remove(n *node, file string) {
 	s.edits = append(s.edits, bundle.Edit{Node: n.files, Origin: file, Removed: true})
-}
-
-// placeEdited is place for the result of an edit, which has dots for a value that it does not show.
-func (s *script) placeEdited(n *node, file string, e *edit) {
-	s.place(n, file, strings.ReplaceAll(e.result(), "=...\n", "="+masked.Unknown+"\n"))
 }
 
 // editInPlace records the edit that the last step makes. Later steps begin with its result.
@@ -37,7 +33,7 @@ func (s *script) editInPlace(n *node, file string, e *edit) bool {
 		n.rewritten = map[string]string{}
 	}
 	n.rewritten[file] = e.result()
-	s.placeEdited(n, file, e)
+	s.place(n, file, e.result())
 	return true
 }
 

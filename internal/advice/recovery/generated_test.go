@@ -48,6 +48,11 @@ func addsFlag(component, flag string) fileEdit {
 var withoutTraces = []fileEdit{{file: "/crictl"}, {file: "/etcd"}, {file: "/var/log"}, {file: "/probe"}}
 
 func TestWhatKubeadmGenerates(t *testing.T) {
+	server, err := os.ReadFile(incident(t, "untouched-one/cp1") + manifests + "kube-apiserver.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	misspeltMode := strings.Replace(string(server), "--authorization-mode", "--authorisation-mode", 1)
 	external := []fileEdit{{file: manifests + "etcd.yaml"}, {storedConfig, "    etcd:\n      local:", "    etcd:\n      external: {endpoints: ['https://192.0.2.21:2379']}\n    unused:\n      local:"}}
 	for name, c := range map[string]struct {
 		incident        string
@@ -62,6 +67,10 @@ func TestWhatKubeadmGenerates(t *testing.T) {
 		"etcd keeps its version": {"untouched-one/cp1", [][]fileEdit{{breaks("etcd"), {"/listing/kubeadm-version.txt", "", "v1.37.2\n"}}}, "write-manifest",
 			`--stored-only.*phase etcd local --rootfs.*--from mirror-pod,container.* --set image=\S+/etcd:3\.6\.5-0`, ""},
 		"an edit that never ran is left": {"untouched-one/cp1", [][]fileEdit{{addsFlag("kube-scheduler", "--v=4"), breaks("kube-scheduler")}}, "write-manifest", `--from mirror-pod,container`, `--v=4`},
+		"a flag that only kubeadm-config has": {"untouched-one/cp1", [][]fileEdit{{breaks("kube-scheduler"), {storedConfig, "    scheduler:\n      extraArgs:\n", "    scheduler:\n      extraArgs:\n      - {name: profilng, value: 'false'}\n"}}}, "write-manifest",
+			`does not get --profilng, which the old pod did not have.*--remove --profilng`, ""},
+		"a typo with a hidden value in a moved manifest": {"apiserver-manifest-missing/cp1", [][]fileEdit{{{"/etc/kubernetes/kube-apiserver.yaml", "", misspeltMode}}}, "return-manifests",
+			`s\|--authorisation-mode=\|--authorization-mode=\|`, `no plan is safe`},
 		"flags of the broken file": {"untouched-one/cp1", [][]fileEdit{withoutTraces, {addsFlag("kube-scheduler", "--v=4"), breaks("kube-scheduler")}}, "write-manifest",
 			`keeps these settings of the old pod: --v\..*--from manifest --set --v=4`, ""},
 		"but not its fault": {"untouched-one/cp1", [][]fileEdit{withoutTraces, {addsFlag("kube-scheduler", "--profilng=false"), breaks("kube-scheduler")}}, "write-manifest",

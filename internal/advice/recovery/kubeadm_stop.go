@@ -139,7 +139,7 @@ func (s kubeadmScript) launchEtcd(n *node, e *edit) (commands []string) {
 		source = s.parkedAt(n, component.Etcd)
 	}
 	if s.place(n, s.etcdTarget(n), n.read(n.etcdFile())); len(e.script) > 0 {
-		s.placeEdited(n, s.etcdTarget(n), e)
+		s.place(n, s.etcdTarget(n), e.result())
 		commands = []string{e.sed("", source) + " > " + s.kept("etcd.new")}
 		source = path.Join(s.work, "etcd.new")
 	}

@@ -285,6 +285,13 @@ func (r *rebuiltPod) announcement(carried []string) (text msg.Text) {
 	default:
 		text = msg.Sprintf("It gets these settings, as on %s: %s.", names(r.likeNodes), msg.List(carried, 0))
 	}
+	unused := slices.DeleteFunc(podsettings.Of(r.draft).Names(podsettings.Flag), func(flag string) bool {
+		_, stays := r.want[flag]
+		return stays || slices.Contains(r.left, flag)
+	})
+	if len(unused) > 0 {
+		text = msg.Sentences(text, msg.Sprintf("It does not get %s, which the old pod did not have. Check that setting in kubeadm-config, or the next upgrade adds it.", msg.List(unused, 0)))
+	}
 	if r.left != nil {
 		text = msg.Sentences(text, msg.Sprintf("It does not get the old %s, which would be a fault.", msg.List(r.left, 0)))
 	}

@@ -110,6 +110,7 @@
 "Nothing shows the old file, so add back any manual changes that it had.": "이전 파일을 보여 주는 자료가 없으므로, 수동 변경이 있었다면 다시 추가하십시오."
 "It keeps these settings of the old pod: %s.": "이전 파드의 다음 설정이 유지됩니다: %s."
 "It gets these settings, as on %s: %s.": "%s과(와) 같이 다음 설정이 적용됩니다: %s."
+"It does not get %s, which the old pod did not have. Check that setting in kubeadm-config, or the next upgrade adds it.": "이전 파드에 없던 %s은(는) 적용되지 않습니다. kubeadm-config에서 그 설정을 확인하십시오. 그렇지 않으면 다음 업그레이드 때 추가됩니다."
 "It does not get the old %s, which would be a fault.": "이전의 %s은(는) 결함이 되므로 적용되지 않습니다."
 "Write the manifest of %s from kubeadm-config.": "kubeadm-config로 %s의 매니페스트를 작성하십시오."
 "It keeps the settings that the node still shows of the old one.": "노드에 남아 있는 이전 매니페스트의 설정은 유지됩니다."
