@@ -44,6 +44,7 @@ type cluster struct {
 
 	unreachable []unreachable.Node
 	causes      []*report.Finding // that are independent of the headline
+	covered     []*report.Finding // by the plan for which a repair is being made
 
 	rules    []*analyze.Rule   // for forecasts
 	baseline *[]report.Finding // the forecast without edits; nil until one is needed
@@ -201,7 +202,7 @@ func (c *cluster) filter(ok func(*node) bool) []*node {
 func (c *cluster) findings(reasons ...report.Reason) (out []*report.Finding) {
 	for i := range c.report.Findings {
 		f := &c.report.Findings[i]
-		planned := len(f.Fix) > 0 && f.Fix[0] == caution.FixedByPlan
+		planned := len(f.Fix) > 0 && f.Fix[0] == caution.FixedByPlan || slices.Contains(c.covered, f)
 		if !planned && f.EndedAt == nil && f.Severity.AtLeast(report.Medium) && f.Confidence != report.Possible && (reasons == nil || slices.Contains(reasons, f.Reason)) {
 			out = append(out, f)
 		}

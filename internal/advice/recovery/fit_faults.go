@@ -69,7 +69,7 @@ func (c *cluster) failsChecks(f *report.Finding) bool {
 		return true
 	}
 	isCause := slices.Contains(c.causes, f) || f == c.report.HeadlineFinding()
-	belowControllers := layer(f) < len(layers) || f.Component == component.PKI || f.Component == component.Host || f.Reason == reason.EndpointUnusable
+	belowControllers := layer(f) < len(layers) || f.Component == component.PKI && f.Severity == report.Critical || f.Component == component.Host || f.Reason == reason.EndpointUnusable
 	return isCause && belowControllers || f.Kind == report.Fault && isSameFault(f, c.root())
 }
 
@@ -81,8 +81,9 @@ func isSameFault(a, b *report.Finding) bool {
 func (x *fitting) repair(f *report.Finding) bool {
 	p := x.plan
 	x.tried[f.ID] = true
+	x.covered = slices.DeleteFunc(x.findings(), func(other *report.Finding) bool { return other == f || !x.covers(p, other) })
 	r := x.repairOf(f)
-	if r != nil {
+	if x.covered = nil; r != nil {
 		r = x.adapt(p, r)
 	}
 	if r == nil {
