@@ -45,7 +45,7 @@ func (s kubeadmScript) kubeletNeeds(n *node, provisional bool) (fields []kubelet
 	if o := known(running.Nodes.Get(ctx)).Named(n.name); o != nil && o.Object != nil && o.Object.Status.Capacity.Pods().Value() > 0 {
 		need("maxPods", strconv.FormatInt(o.Object.Status.Capacity.Pods().Value(), 10), "110")
 	} else if provisional {
-		need("maxPods", "$((110 + $(ls /var/lib/kubelet/pods | wc -l)))", "")
+		need("maxPods", "$((110 + $(find /var/lib/kubelet/pods -mindepth 1 -maxdepth 1 | wc -l)))", "")
 	}
 	return fields
 }
