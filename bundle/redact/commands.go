@@ -11,7 +11,7 @@ import (
 // An idiom is a command or a message that has a secret in a fixed place, without naming it.
 type idiom struct {
 	triggers []string
-	re       *lazyregexp.Regexp // the secret begins where it ends, or is its group
+	re       *lazyregexp.Regexp // the secret begins where it ends, or is its last group; a group before that is its user
 	needs    grade
 }
 
@@ -63,10 +63,10 @@ var idioms = []idiom{
 	newIdiom("basic ", unusual, `\b[Bb]asic ([A-Za-z0-9+/]{12,}=*)`),
 
 	// Go's parsers quote a part of an address whose password has a sign that ends it.
-	newIdiom("invalid port ", word, `://(?:[\w%-]*|[A-Za-z][^\s"/:]*):([^\n@]*?)"?: invalid port `),
-	newIdiom("invalid port ", word, `://(?:[\w%-]*|[A-Za-z][^\s"/:]*):[^\n]*?: invalid port ":([^\n]*?)" after host`),
+	newIdiom("invalid port ", word, `://([\w%-]*|[A-Za-z][^\s"/:]*):([^\n@]*?)"?: invalid port `),
+	newIdiom("invalid port ", word, `://([\w%-]*|[A-Za-z][^\s"/:]*):[^\n]*?: invalid port ":([^\n]*?)" after host`),
 	newIdiom("invalid port |invalid url escape |invalid character |invalid userinfo", word, `\bparse "\w+://[^\s"]*@([^\s"@.\[]+)": (?:net/url: )?invalid `), // it is cut at a #
-	newIdiom("invalid url escape ", word, `\bparse "\w+://[^\s"/]*:\d+[/?]([^\s"@]*)": invalid URL escape `),
+	newIdiom("invalid url escape ", word, `\bparse "\w+://([^\s"/]*:\d+)[/?]([^\s"@]*)": invalid URL escape `),
 	newIdiom("invalid url escape ", word, `://[^\s"/]*:[^\n]*: invalid URL escape "(%[^\n]*?)"`),
 	newIdiom("invalid port ", named, `invalid port ":([^\n]*?)" after host`),
 	newIdiom("for network '|unknown network ", word, `(?:network '?|\bdial )[\w.-]+:([^\s']+)`),
@@ -100,12 +100,16 @@ func inIdiom(b []byte, at int, yield func(start, end int, name string)) {
 		}
 		for _, m := range d.re.FindAllSubmatchIndex(p.text, -1) {
 			v := p.valueAt(m[1])
-			if len(m) > 2 {
-				v = value{text: p.text[m[2]:m[3]], from: int(p.places[m[2]]), to: int(p.places[m[3]])}
+			if last := m[len(m)-2:]; len(m) > 2 {
+				v = value{text: p.text[last[0]:last[1]], from: int(p.places[last[0]]), to: int(p.places[last[1]])}
 			}
-			if gradeOf(v.text) >= d.needs && !mistypedPort.Match(v.text) {
-				yield(v.from, v.to, "option")
+			if gradeOf(v.text) < d.needs || mistypedPort.Match(v.text) {
+				continue
 			}
+			if hasUser := len(m) > 4 && m[3] > m[2]; hasUser {
+				yield(int(p.places[m[2]]), int(p.places[m[3]]), "option")
+			}
+			yield(v.from, v.to, "option")
 		}
 	}
 }

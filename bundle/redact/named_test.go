@@ -8,7 +8,11 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	networkingv1 "k8s.io/api/networking/v1"
+	policyv1 "k8s.io/api/policy/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 )
 
 func TestPasswordsInSentences(t *testing.T) {
@@ -104,6 +108,34 @@ func TestSecretLabels(t *testing.T) {
 	for _, b := range [][]byte{asJSON, protoValue(t, d, "apps/v1", "Deployment")} {
 		if defaultValues().Scrub([]byte("/registry/deployments/a/b"), b); bytes.Contains(b, []byte("maple")) || bytes.Count(b, []byte("shop")) != 3 {
 			t.Errorf("%q", b)
+		}
+	}
+}
+
+// Some kinds keep their whole spec, with the selectors in it.
+func TestSecretLabelsInSelectors(t *testing.T) {
+	labels := map[string]string{"db-password": "maplestoat", "app": "shop"}
+	selector := metav1.LabelSelector{MatchLabels: labels}
+	policy := networkingv1.NetworkPolicySpec{Ingress: []networkingv1.NetworkPolicyIngressRule{{From: []networkingv1.NetworkPolicyPeer{{NamespaceSelector: &selector}}}}}
+	pod := corev1.PodSpec{TopologySpreadConstraints: []corev1.TopologySpreadConstraint{{LabelSelector: &selector}}}
+	for _, c := range []struct {
+		apiVersion, kind string
+		object           interface {
+			runtime.Object
+			Marshal() ([]byte, error)
+		}
+	}{
+		{"v1", "Service", &corev1.Service{Spec: corev1.ServiceSpec{Selector: labels}}},
+		{"v1", "Pod", &corev1.Pod{Spec: pod}},
+		{"policy/v1", "PodDisruptionBudget", &policyv1.PodDisruptionBudget{Spec: policyv1.PodDisruptionBudgetSpec{Selector: &selector}}},
+		{"networking.k8s.io/v1", "NetworkPolicy", &networkingv1.NetworkPolicy{Spec: policy}},
+	} {
+		c.object.GetObjectKind().SetGroupVersionKind(schema.FromAPIVersionAndKind(c.apiVersion, c.kind))
+		asJSON, _ := json.Marshal(c.object)
+		for _, b := range [][]byte{asJSON, protoValue(t, c.object, c.apiVersion, c.kind)} {
+			if defaultValues().Scrub([]byte("/registry/things/a/b"), b); bytes.Contains(b, []byte("maple")) || !bytes.Contains(b, []byte("shop")) {
+				t.Errorf("%s: %q", c.kind, b)
+			}
 		}
 	}
 }

@@ -2,10 +2,11 @@ package redact
 
 import (
 	"bytes"
+	"maps"
 	"reflect"
+	"strings"
 
 	"google.golang.org/protobuf/encoding/protowire"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"coldplane/bundle/decode/kubevalue"
 	"coldplane/internal/text/lazyregexp"
@@ -63,7 +64,7 @@ func maskLabelList(b []byte) {
 
 // holdsLabels reports the fields of an object whose keys are those of labels.
 func holdsLabels(field string) bool {
-	return field == "labels" || field == "nodeSelector" || field == "selector"
+	return field == "labels" || field == "nodeSelector" || field == "selector" || field == "matchLabels"
 }
 
 var (
@@ -80,38 +81,101 @@ func labelValue(key []byte) *kubevalue.Policy {
 	return keepText
 }
 
-// jsonLabel is the policy of a member of a field that holdsLabels.
+// jsonLabel is the policy of a label's value in JSON.
 func jsonLabel(key []byte) *kubevalue.JSONPolicy {
-	switch {
-	case string(key) == "matchLabels":
-		return &kubevalue.JSONPolicy{Any: jsonLabel}
-	case secretLabelKey(key):
+	if secretLabelKey(key) {
 		return secretJSONLabel
 	}
 	return keepAllJSON
 }
 
+// A labelField is a map of labels, or a field of a message that has such maps somewhere below it.
+type labelField struct {
+	name   string // in JSON; "" if it is inlined there
+	number protowire.Number
+	below  []labelField // nil for the map itself
+}
+
+func isLabelMap(field string, t reflect.Type) bool {
+	return holdsLabels(field) && t == reflect.TypeFor[map[string]string]()
+}
+
+// labelFields finds the labels in a type by its definition, so that no list of selectors has to be kept.
+func labelFields(t reflect.Type) (fields []labelField) {
+	for t.Kind() == reflect.Pointer || t.Kind() == reflect.Slice {
+		t = t.Elem()
+	}
+	if t.Kind() != reflect.Struct {
+		return nil
+	}
+	for f := range t.Fields() {
+		name, _, _ := strings.Cut(f.Tag.Get("json"), ",")
+		field := labelField{name: name, number: tagNumber(f.Tag.Get("protobuf"))}
+		if field.number == 0 {
+			continue
+		}
+		if field.below = labelFields(f.Type); field.below != nil || isLabelMap(name, f.Type) {
+			fields = append(fields, field)
+		}
+	}
+	return fields
+}
+
 // withoutSecretLabels adds to the policy of a kept field of some type what its labels need.
 func withoutSecretLabels(p *kubevalue.Policy, field string, t reflect.Type) *kubevalue.Policy {
-	switch {
-	case p.Action != kubevalue.Keep || !holdsLabels(field):
-	case t.Kind() == reflect.Map:
+	if p.Action != kubevalue.Keep {
+		return p
+	}
+	if isLabelMap(field, t) {
 		return &kubevalue.Policy{Action: kubevalue.MapKeys, MapValue: labelValue}
-	case t == reflect.TypeFor[*metav1.LabelSelector]():
-		sound := soundMessage(t.Elem())
-		p.Edit = func(b []byte) { sound(b); maskMatchLabels(b) }
+	}
+	if fields, sound := labelFields(t), p.Edit; fields != nil {
+		p.Edit = func(b []byte) { sound(b); maskLabelsIn(b, fields) }
 	}
 	return p
 }
 
-// maskMatchLabels overwrites the secret labels in a LabelSelector in protobuf.
-func maskMatchLabels(selector []byte) {
-	const matchLabels protowire.Number = 1
-	for key, value := range kubevalue.MapEntries(selector, matchLabels) {
-		if secretLabelKey(key) {
-			maskLabelValue(value)
+// maskLabelsIn overwrites the secret labels of a message in protobuf.
+func maskLabelsIn(message []byte, fields []labelField) {
+	for _, f := range fields {
+		if f.below != nil {
+			for content := range kubevalue.Contents(message, f.number) {
+				maskLabelsIn(content, f.below)
+			}
+			continue
+		}
+		for key, value := range kubevalue.MapEntries(message, f.number) {
+			if secretLabelKey(key) {
+				maskLabelValue(value)
+			}
 		}
 	}
+}
+
+// jsonWithoutSecretLabels is the policy in JSON of a kept field of some type.
+func jsonWithoutSecretLabels(field string, t reflect.Type) *kubevalue.JSONPolicy {
+	if isLabelMap(field, t) {
+		return &kubevalue.JSONPolicy{Any: jsonLabel}
+	}
+	if fields := labelFields(t); fields != nil {
+		return jsonLabelsIn(fields)
+	}
+	return &kubevalue.JSONPolicy{Keep: true}
+}
+
+func jsonLabelsIn(fields []labelField) *kubevalue.JSONPolicy {
+	p := &kubevalue.JSONPolicy{Fields: map[string]*kubevalue.JSONPolicy{}, Any: func([]byte) *kubevalue.JSONPolicy { return keepAllJSON }}
+	for _, f := range fields {
+		switch {
+		case f.below == nil:
+			p.Fields[f.name] = &kubevalue.JSONPolicy{Any: jsonLabel}
+		case f.name == "":
+			maps.Copy(p.Fields, jsonLabelsIn(f.below).Fields)
+		default:
+			p.Fields[f.name] = jsonLabelsIn(f.below)
+		}
+	}
+	return p
 }
 
 // scalarLabel reports a YAML path that leads to a secretLabelKey.

@@ -142,8 +142,8 @@ func compile(k kindPolicy, e edits) compiled {
 		case keys:
 			leaf = &kubevalue.Policy{Action: kubevalue.MapKeys}
 			jleaf = nil
-		case edit == "" && holdsLabels(names[len(names)-1]):
-			jleaf = &kubevalue.JSONPolicy{Any: jsonLabel}
+		case edit == "" && typeAt(k.typ, names) != nil:
+			jleaf = jsonWithoutSecretLabels(names[len(names)-1], typeAt(k.typ, names))
 		case edit == "pem":
 			jleaf = &kubevalue.JSONPolicy{Keep: true, Edit: inBase64(soundPEM)}
 		case e[edit] != nil:
@@ -258,6 +258,16 @@ func fieldOf(t reflect.Type, name string) (nums []protowire.Number, sub reflect.
 		}
 	}
 	return nil, nil, false
+}
+
+// typeAt returns the type of the field at a path. It is nil if t is, or has no such field.
+func typeAt(t reflect.Type, names []string) reflect.Type {
+	for _, name := range names {
+		if t != nil {
+			_, t, _ = fieldOf(t, name)
+		}
+	}
+	return t
 }
 
 func number(t reflect.Type, name string) protowire.Number {

@@ -125,7 +125,7 @@ func TestURLCredentialsInErrorsOfTheParser(t *testing.T) {
 			continue
 		}
 		got := String(plant.Formats[r.IntN(len(plant.Formats))].Wrap(err.Error()))
-		if account.Words = account.Words[1:]; account.In(got) != "" { // without an @, the user cannot be told from a host
+		if account.In(got) != "" {
 			t.Fatalf("%v became %s", err, got)
 		}
 	}

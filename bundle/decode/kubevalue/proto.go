@@ -221,7 +221,7 @@ func isMessage(b []byte, depth int) bool {
 // the message can be read. They are parts of b.
 func MapEntries(b []byte, field protowire.Number) iter.Seq2[[]byte, []byte] {
 	return func(yield func(key, value []byte) bool) {
-		for entry := range contents(b, field) {
+		for entry := range Contents(b, field) {
 			if !yield(lastContent(entry, 1), lastContent(entry, 2)) {
 				return
 			}
@@ -229,8 +229,8 @@ func MapEntries(b []byte, field protowire.Number) iter.Seq2[[]byte, []byte] {
 	}
 }
 
-// contents yields the length-delimited fields of a number.
-func contents(b []byte, want protowire.Number) iter.Seq[[]byte] {
+// Contents yields the length-delimited fields of a number. They are parts of b.
+func Contents(b []byte, want protowire.Number) iter.Seq[[]byte] {
 	return func(yield func([]byte) bool) {
 		for b := b; len(b) > 0; {
 			num, typ, n := protowire.ConsumeField(b)
@@ -249,7 +249,7 @@ func contents(b []byte, want protowire.Number) iter.Seq[[]byte] {
 }
 
 func lastContent(b []byte, want protowire.Number) (content []byte) {
-	for content = range contents(b, want) {
+	for content = range Contents(b, want) {
 	}
 	return content
 }
