@@ -18,8 +18,11 @@ func Covers(c *x509.Certificate, host string) bool {
 }
 
 // Names lists a certificate's alternative names as text, sorted: DNS names
-// first, then addresses.
+// first, then addresses. A nil certificate has none.
 func Names(c *x509.Certificate) []string {
+	if c == nil {
+		return nil
+	}
 	dns := slices.Clone(c.DNSNames)
 	slices.Sort(dns)
 	var ips []string

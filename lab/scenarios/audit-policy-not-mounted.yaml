@@ -1,5 +1,6 @@
 about: kube-apiserver is given an audit policy that no volume mounts.
 cluster: one
+notWith: [customized] # kubeadm-config has the flag there, and the plan goes back to that
 break:
   - run: |
       printf 'apiVersion: audit.k8s.io/v1\nkind: Policy\nrules: [{level: None}]\n' >/etc/kubernetes/audit.yaml

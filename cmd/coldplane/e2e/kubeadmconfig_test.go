@@ -69,3 +69,19 @@ func TestKubeadmConfigWithoutADatabase(t *testing.T) {
 		t.Errorf("exit code %d: %s%s", code, out, errs)
 	}
 }
+
+func TestKubeadmConfigAddsASAN(t *testing.T) {
+	const stored = "apiVersion: v1\ndata:\n  ClusterConfiguration: |\n    apiServer:\n      certSANs:\n      - old.example\n      extraArgs:\n        v: \"2\"\n" +
+		"    apiVersion: kubeadm.k8s.io/v1beta3\n    kind: ClusterConfiguration\nkind: ConfigMap\nmetadata:\n  name: kubeadm-config\n"
+	file := filesIn(t, map[string]string{"/stored.yaml": stored}) + "/stored.yaml"
+	code, out, errs := command(t, "kubeadm-config", file, "--as-config-map", "--add-cert-san", "new.example")
+	if want := strings.Replace(stored, "old.example\n", "old.example\n      - new.example\n", 1); code != 0 || out != want {
+		t.Errorf("exit code %d: %s%s", code, out, errs)
+	}
+	if code, out, errs := command(t, "kubeadm-config", file, "--as-config-map", "--add-cert-san", "https://new.example:6443"); code != 2 || out != "" {
+		t.Errorf("a URL: exit code %d: %s%s", code, out, errs)
+	}
+	if code, _, errs := command(t, "kubeadm-config", file, "--check"); code != 2 {
+		t.Errorf("--check without a change to look for: exit code %d: %s", code, errs)
+	}
+}

@@ -62,7 +62,7 @@ func TestKubeadmMerge(t *testing.T) {
 	serving, admin := certificateOf(t, "kube-apiserver", "", "cp1", "lb.example"), certificateOf(t, "kubernetes-admin", "kubeadm:cluster-admins")
 	node := filesIn(t, map[string]string{"pki/apiserver.crt": serving, manifest: strings.Replace(broken, "\n    - --cut=of", "\nx:\n    - --cut=of", 1),
 		"pki/apiserver-kubelet-client.crt": certificateOf(t, "client", "kubeadm:cluster-admins"), "pki/apiserver-etcd-client.crt": certificateOf(t, "client", "system:masters"),
-		"pki/ca.crt": certificateOf(t, "kubernetes", ""), valid: manager,
+		"pki/ca.crt": certificateOf(t, "kubernetes", ""), valid: manager, "pki/front-proxy-client.crt": strings.Repeat("\n", 2<<20),
 		"admin.conf": kubeconfigOf("https://lb.example:8443", admin), "scheduler.conf": kubeconfigOf("https://cp2:6443", admin)})
 	for name, c := range map[string]struct {
 		file, content, options string
@@ -85,6 +85,8 @@ func TestKubeadmMerge(t *testing.T) {
 		"an unknown value":       {manifest, draft, "--from mirror-pod --require --token-file", 1, "value of --token-file", ""},
 		"a missing directory":    {manifest, draft, "--set mount:/a=/srv/absent,ro", 1, "/srv/absent, which it mounts", ""},
 		"another CA":             {"pki/ca.crt", certificateOf(t, "kubernetes", ""), "", 1, "another key", ""},
+		"an unreadable old one":  {"pki/front-proxy-client.crt", serving, "", 1, "cannot be read (too-large)", ""},
+		"a damaged container":    {manifest, draft, "--from container", 2, "inspect-last.json", ""},
 		"a copy of the manifest": {valid, manager, "--set --v=4", 0, "--v=4", ""},
 		"less than a valid one":  {valid, strings.Replace(manager, ", --leader-elect=true", "", 1), "", 1, "would change --leader-elect", ""},
 		"an empty image":         {manifest, draft, "--set image=", 2, "the image is empty", ""},
@@ -93,6 +95,9 @@ func TestKubeadmMerge(t *testing.T) {
 		"no generated file":      {"notes.txt", "", "", 2, "has no certificate", ""},
 	} {
 		dir := filesIn(t, map[string]string{c.file: c.content, "/crictl/inspect-last.json": inspected})
+		if name == "a damaged container" {
+			dir = filesIn(t, map[string]string{c.file: c.content, "/crictl/inspect-last.json": inspected[:60]})
+		}
 		code, _, got := command(t, append([]string{"kubeadm-merge", dir, "--root", node}, strings.Fields(c.options)...)...)
 		after := string(readFile(t, dir+"/etc/kubernetes/"+c.file))
 		if c.code == 0 {

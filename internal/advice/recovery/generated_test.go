@@ -79,6 +79,8 @@ func TestWhatKubeadmGenerates(t *testing.T) {
 			`--require --oidc-client-id`, `xxxxxxxx`},
 		"an external etcd": {"untouched-one/cp1", [][]fileEdit{withoutTraces, external, {{manifests + "kube-apiserver.yaml", "127.0.0.1:2379", "192.0.2.21:2379"}, breaks("kube-scheduler")}}, "write-manifest",
 			`echo '\{.*192\.0\.2\.21.* > \S+/stored\.json.*kubeadm-config / --config-map`, ""},
+		"a new address with an external etcd": {"untouched-one/cp1", [][]fileEdit{withoutTraces, external, {{manifests + "kube-apiserver.yaml", "127.0.0.1:2379", "192.0.2.21:2379"},
+			{"/host/interfaces.json", "10.77.0.11/", "10.77.0.31/"}}}, "move-address", `phase certs apiserver .*configmap cluster-info`, `etcdctl|etcd-server|etcd\.yaml`},
 		"a kubelet with swap": {"reset-half-restored/cp1", [][]fileEdit{{{"/host/node.json", `"swaps": []`, `"swaps": [{"device": "/swap.img"}]`}}}, "restore-snapshot",
 			`kubelet-start.*failSwapOn: false.*maxPods: .*start etcd on the restored.*phase kubelet-config.*failSwapOn: false`, ""},
 	} {
@@ -108,6 +110,13 @@ func TestManifestGetsTheManualChangesOfOtherNodes(t *testing.T) {
 	}
 	expectAdvice(t, analyzed(t, time.Time{}, lost, other("--profiling=false", "--master=https://10.77.0.12:6443")), "write-manifest", `expect this risk \(STA205\).*as on cp2: --profiling\..*--set --profiling=false`, `--set --master`)
 	expectAdvice(t, analyzed(t, time.Time{}, lost, other("--vmodule=xxxxxxxx")), "", `no plan is safe.*would lack --vmodule`, `kubeadm init phase control-plane scheduler --rootfs`)
+}
+
+func TestRenewalAsksForACAKeyThatTheInputLeftOut(t *testing.T) {
+	const guard = `ls /etc/kubernetes/pki/ca\.key`
+	expectAdvice(t, analyzed(t, time.Time{}, incident(t, "certificates-expired/cp1")), "renew-certificates", `renew all`, guard)
+	withoutKeys := incident(t, "certificates-expired/cp1", append(withoutTraces, fileEdit{file: "/coldplane"}, fileEdit{file: "/var"})...) // only the bundle's own files tell of keys
+	expectAdvice(t, analyzed(t, time.Date(2026, 12, 27, 0, 0, 0, 0, time.UTC), withoutKeys), "renew-certificates", guard+`.*renew all`, "")
 }
 
 func TestOnlyAdminConfHasExpiredInATable(t *testing.T) {

@@ -150,26 +150,16 @@ func (c *cluster) isOf(name string, n *node) bool {
 	return name != "" && (short(name) == short(n.name) || slices.Contains(c.addresses(n), name))
 }
 
-func sans(cert *x509.Certificate) (names []string) {
-	if cert == nil {
-		return nil
-	}
-	for _, ip := range cert.IPAddresses {
-		names = append(names, ip.String())
-	}
-	return append(names, cert.DNSNames...)
-}
-
 // isCopied reports a certificate with SANs of which none is the node's own. It was made for another machine.
 func (c *cluster) isCopied(n *node, file string) bool {
-	names := sans(c.credential(n, file))
+	names := pki.Names(c.credential(n, file))
 	return len(names) > 0 && len(c.addresses(n)) > 0 && !slices.ContainsFunc(names, func(name string) bool { return c.isOf(name, n) })
 }
 
 // sharedSANs are the names that were added by hand to the API server's certificate on other nodes, and that belong to no node.
 func (c *cluster) sharedSANs(n *node) (shared []string) {
 	for _, other := range c.filter(func(o *node) bool { return o != n && !c.isCopied(o, servingCertificate) }) {
-		for _, name := range sans(c.credential(other, servingCertificate)) {
+		for _, name := range pki.Names(c.credential(other, servingCertificate)) {
 			if !c.isGenerated(n, name) && c.first(func(o *node) bool { return c.isOf(name, o) }) == nil && !slices.Contains(shared, name) {
 				shared = append(shared, name)
 			}

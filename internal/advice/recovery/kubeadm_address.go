@@ -62,7 +62,11 @@ func (s kubeadmScript) renderAddress(a action) bool {
 		if m.inNames {
 			text = msg.Sentences(text, msg.Text("The names of images and token issuers keep the old address, so that the images need no pull and tokens stay valid."))
 		}
-		return s.ask(n, text, etcdHealthy, slices.Insert(restart, 1, edit...)...)
+		commands := slices.Insert(restart, 1, edit...)
+		if m.external {
+			return s.serves(n, component.APIServer, text, commands...)
+		}
+		return s.ask(n, text, etcdHealthy, commands...)
 	case readdressMember:
 		m := move(a)
 		return s.ask(a.node, msg.Text("Give etcd's member its new peer URL."), prints(`etcdctl member list | cut -d, -f4 | grep -F "//`+m.address()+`:"`, "://").Until(soon, "the member list"),
@@ -76,15 +80,19 @@ func (s kubeadmScript) renderAddress(a action) bool {
 }
 
 func (s kubeadmScript) readdressCertificates(m move) bool {
+	files, manifest := []string{servingCertificate, pkiDir + "etcd/server.crt", pkiDir + "etcd/peer.crt"}, "etcd.yaml"
+	text := msg.Text("Back up the credentials, and issue the certificates of the API server and etcd for the new address.")
+	if m.external {
+		files, manifest, text = files[:1], "kube-apiserver.yaml", msg.Text("Back up the credentials, and issue a new pki/apiserver.crt for the new address.")
+	}
 	s.require(m.node, runbook.Guard(`ip -o address | grep -F " `+m.address()+`/"`, "this node does not have the new address"),
-		runbook.Guard(lacks("ip -o address", " "+m.from+"/"), "this node has its old address again"), notEmpty(path.Join(s.manifests(m.node), "etcd.yaml")))
+		runbook.Guard(lacks("ip -o address", " "+m.from+"/"), "this node has its old address again"), notEmpty(path.Join(s.manifests(m.node), manifest)))
 	if m.node.pasted { // older releases have another etcdctl
 		s.needCommand(m.node, "kubeadm certs")
 	}
 	var commands []string
 	var installed check
-	text := msg.Text("Back up the credentials, and issue the certificates of the API server and etcd for the new address.")
-	for _, file := range []string{servingCertificate, pkiDir + "etcd/server.crt", pkiDir + "etcd/peer.crt"} {
+	for _, file := range files {
 		issue, announced, done := s.issue(reissue{m.node, file, []string{m.from}}, "sed -i "+m.keepingSAN()+" "+s.kept("kubeadm.yaml"))
 		commands, text, installed = append(commands, issue...), msg.Sentences(text, announced), done
 	}
@@ -92,7 +100,9 @@ func (s kubeadmScript) readdressCertificates(m move) bool {
 }
 
 func (s kubeadmScript) readdressConfigMaps(m move) bool {
-	s.serves(m.node, component.APIServer, msg.Sprintf("Wait until %s is healthy.", component.APIServer))
+	if !m.external { // or the restart has waited for it
+		s.serves(m.node, component.APIServer, msg.Sprintf("Wait until %s is healthy.", component.APIServer))
+	}
 	var commands []string
 	for _, x := range [][2]string{{"kube-system", "kubeadm-config"}, {"kube-system", "kube-proxy"}, {"kube-public", "cluster-info"}} {
 		saved, then := s.kept(x[1]+".configmap.yaml"), ""

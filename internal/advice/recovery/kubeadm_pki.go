@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"coldplane/analyze/pki"
 	"coldplane/internal/advice/runbook"
 	"coldplane/internal/model/component"
 	"coldplane/internal/text/msg"
@@ -95,6 +96,9 @@ func (s kubeadmScript) updateAdminCopies() string {
 // renew renews some files, or for nil all.
 func (s kubeadmScript) renew(n *node, files []string) bool {
 	config, commands := s.saveCredentials(n, "")
+	if s.lacksCAKeyEvidence(n) { // kubeadm would skip what the CA has signed
+		s.require(n, hasCAKey)
+	}
 	certs := "kubeadm certs"
 	if s.ran(n, alphaCerts) { // until 1.19
 		certs = "kubeadm alpha certs"
@@ -178,7 +182,7 @@ func (s kubeadmScript) issue(a reissue, edits ...string) (commands []string, ann
 		keep = " --keep-cert-sans"
 	} else if hasSANs {
 		g.merge = " --replace " + shortName(a.file)
-		foreign := slices.DeleteFunc(sans(s.credential(n, a.file)), func(name string) bool { return s.isGenerated(n, name) })
+		foreign := slices.DeleteFunc(pki.Names(s.credential(n, a.file)), func(name string) bool { return s.isGenerated(n, name) })
 		announced = msg.Sprintf("The old one is of another machine, so these SANs are not kept: %s.", msg.List(foreign, 0))
 	}
 	if a.file == servingCertificate && (keep == "" || s.credential(n, a.file) == nil) {

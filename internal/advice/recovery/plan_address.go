@@ -13,6 +13,7 @@ import (
 	"coldplane/analyze/vip"
 	"coldplane/internal/advice/runbook"
 	"coldplane/internal/advice/shell"
+	"coldplane/internal/model/component"
 	"coldplane/internal/model/defect"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/lazyregexp"
@@ -25,6 +26,7 @@ type move struct {
 	node     *node
 	from, to string
 	inNames  bool // the name of an image or an issuer may have the old one
+	external bool // etcd runs on other machines, and stays as it is
 }
 
 // Actions of a move, in their order.
@@ -106,20 +108,38 @@ func (c *cluster) isAddressOfAnother(m move) bool {
 	return c.first(func(n *node) bool { return n != m.node && n.isListedAt(m.from) }) != nil
 }
 
+// leavesEtcdAlone reports a node whose API server uses only members on other machines.
+func (c *cluster) leavesEtcdAlone(m move) bool {
+	api := m.node.pod(component.APIServer)
+	if c.config == nil || !c.config.External() || api == nil || m.node.service != nil || m.node.pod(component.Etcd) != nil {
+		return false
+	}
+	servers, ok := api.Flag("etcd-servers")
+	return ok && !regexp.MustCompile(m.pattern()).MatchString(servers.Value)
+}
+
 // moveAddress fits any number of members, because a member that has moved still reaches the others. Two that have moved would not find each other.
 func moveAddress(c *cluster, root *report.Finding) *plan {
 	m, back, ok := c.moveOf(root)
-	if !ok || c.Etcd != nil || root.Defect != nil && !isType[defect.Changed](root.Defect) || c.isAddressOfAnother(m) || c.setsUp(m.node) {
+	if !ok {
+		return nil
+	}
+	m.external = c.leavesEtcdAlone(m)
+	if c.Etcd != nil && !m.external || root.Defect != nil && !isType[defect.Changed](root.Defect) || c.isAddressOfAnother(m) || c.setsUp(m.node) {
 		return nil
 	}
 	others := slices.ContainsFunc(c.grave(reason.AddressChanged), func(f *report.Finding) bool { return c.where(f) != m.node })
-	if others || !c.signs(m.node, "ca") || !c.signs(m.node, "etcd/ca") {
+	if others || !c.signs(m.node, "ca") || !m.external && !c.signs(m.node, "etcd/ca") {
 		return nil
 	}
 	p := &plan{title: msg.Sprintf("Give %s its old address again, or move the control plane to %s", m.node.name, cmp.Or(m.to, newAddress.Name)),
-		actions: []action{readdressCertificates(m), readdressFiles(m), readdressMember(m), readdressConfigMaps(m)},
+		actions: []action{readdressCertificates(m), readdressFiles(m)},
 		note: msg.Sprintf("Check first that the network link is up. If no other machine uses %s, give it back to this node (%s), and make that permanent. Then restart the kubelet, and skip this plan.",
 			m.from, cmp.Or(back, "ip address add "+m.from+"/PREFIX dev DEVICE"))}
+	if !m.external {
+		p.actions = append(p.actions, readdressMember(m))
+	}
+	p.actions = append(p.actions, readdressConfigMaps(m))
 	if behindNAT := !netip.MustParseAddr(m.from).IsPrivate() && back == ""; behindNAT {
 		p.title = msg.Sprintf("Move the control plane of %s to its own address", m.node.name)
 		p.note = msg.Sprintf("A node behind NAT cannot listen on its public address. If kubeadm init has never succeeded here, start over with the node's own address and --apiserver-cert-extra-sans=%s, and skip this plan.", m.from)
@@ -128,8 +148,10 @@ func moveAddress(c *cluster, root *report.Finding) *plan {
 	if m.to == "" {
 		p.blanks = []runbook.Blank{newAddress}
 	}
-	for _, n := range c.filter(func(n *node) bool { return n != m.node && n.files != nil }) {
-		p.actions = append(p.actions, readdressClient{node: n, from: m.from, to: m.to})
+	for _, n := range c.nodes {
+		if onlyEtcd := n.service != nil && !n.pods.ControlPlane(); n != m.node && n.files != nil && !onlyEtcd {
+			p.actions = append(p.actions, readdressClient{node: n, from: m.from, to: m.to})
+		}
 	}
 	return p
 }

@@ -31,6 +31,15 @@ func (c *cluster) signs(n *node, ca string) bool {
 	return creds != nil && !slices.Contains([]pki.KeyState{pki.KeyAbsent, pki.KeyEncrypted, pki.KeyUseless}, creds.CAKey(pkiDir+ca+".key").State)
 }
 
+// lacksCAKeyEvidence reports a node's files from which all private keys were left out.
+func (c *cluster) lacksCAKeyEvidence(n *node) bool {
+	if n.files == nil || n.pasted {
+		return false
+	}
+	creds := known(pki.Files.Get(c.engine.Ctx(n.files)))
+	return creds != nil && creds.CAKey(pkiDir+"ca.key").State == pki.KeyUnknown
+}
+
 // renewable reports whether renewing a node's certificates covers a finding.
 func (c *cluster) renewable(f *report.Finding) bool {
 	n := c.where(f)

@@ -9,6 +9,7 @@ import (
 
 	"coldplane/analyze/drift"
 	defaults "coldplane/analyze/kubeadm/render"
+	"coldplane/analyze/kubelet"
 	"coldplane/analyze/releases"
 	"coldplane/analyze/running"
 	"coldplane/internal/advice/runbook"
@@ -107,11 +108,46 @@ func keeping(x *drift.Component, change defaults.Change, target releases.Version
 	return nil
 }
 
+// newDefaults says what kubeadm of the target writes differently by itself.
+func (c *cluster) newDefaults(n *node, target releases.Version) (text msg.Text) {
+	ctx := c.engine.Ctx(n.files)
+	compared := known(drift.OnNode.Get(ctx))
+	if compared == nil || !defaults.Known(target.Minor) {
+		return msg.Text("kubeadm's own flags may change too.")
+	}
+	var changed []string
+	namesPort := false
+	for _, x := range compared.Components {
+		was := defaults.Pods(x.Minor, "", &c.config.ClusterConfiguration, compared.Host)[x.Name]
+		is := defaults.Pods(target.Minor, "", &c.config.ClusterConfiguration, compared.Host)[x.Name]
+		if was != nil && is != nil {
+			changed = append(changed, changedSettings(was, is)...)
+			namesPort = namesPort || len(was.Spec.Containers[0].Ports) < len(is.Spec.Containers[0].Ports)
+		}
+	}
+	if slices.Sort(changed); changed != nil {
+		text = msg.Sprintf("The new kubeadm has other defaults for %s.", msg.List(slices.Compact(changed), 0))
+	}
+	if namesPort {
+		text = msg.Sentences(text, msg.Text("The probes then refer to their port by name (port: probe-port)."))
+	}
+	if _, err := n.files.Stat(kubelet.InstanceConfigPath); err != nil && target.AtLeast(1, 34, 0) {
+		text = msg.Sentences(text, msg.Text("The runtime's socket moves from the kubelet's flag --container-runtime-endpoint to containerRuntimeEndpoint in instance-config.yaml."))
+	}
+	return text
+}
+
+// changedSettings names the settings, other than the image, in which two pods differ.
+func changedSettings(was, is *corev1.Pod) []string {
+	before, after := podsettings.Of(was), podsettings.Of(is)
+	return slices.DeleteFunc(union(before.Names(""), after.Names("")), func(name string) bool { return name == podsettings.Image || before[name] == after[name] })
+}
+
 func (s kubeadmScript) upgradeNode(a upgradeNode) bool {
 	n := a.node
 	version, _ := releases.Parse(a.version)
 	text := msg.Sprintf("Upgrade the control plane of this node. Install kubeadm %s first, or the command fails.", a.version)
-	text = msg.Sentences(text, msg.Text("That changes the images and kubeadm's own flags, renews the certificates and writes the kubelet's configuration again."))
+	text = msg.Sentences(text, msg.Text("That changes the images, renews the certificates and writes the kubelet's configuration again."), s.newDefaults(n, version))
 	commands := []string{runbook.Guard(`test "$(kubeadm version -o short)" = `+shell.Quote(a.version), "install kubeadm "+a.version+" first"),
 		s.mkdir(n), "cp -a " + shell.Quote(s.manifests(n)) + " " + s.work + "/"}
 	flags := upgradeflags.Of(s.engine.Ctx(n.files))

@@ -11,6 +11,7 @@ import (
 
 	"golang.org/x/net/http/httpproxy"
 
+	"coldplane/analyze/vip"
 	"coldplane/bundle/hostfacts"
 	"coldplane/internal/diagnosis/observe"
 	"coldplane/internal/diagnosis/observe/over"
@@ -367,6 +368,15 @@ func (c client) mismatch(n *Need, listens string, actual msg.Text, other *config
 	return out
 }
 
+// advertises reports an address that an API server gives as its own, and that is no virtual IP.
+func (all *cluster) advertises(address string) bool {
+	host, _ := split(address)
+	return !slices.Contains(optional(vip.Addresses, all.c, nil), host) && slices.ContainsFunc(all.nodes, func(o *node) bool {
+		own := o.config.Of(component.APIServer).Last("advertise-address")
+		return own != nil && own.Value == host
+	})
+}
+
 // endpointFails is an address in front of the API servers that fails while one of them is up.
 func (c client) endpointFails(n *Need) *Cause {
 	f := n.Failure
@@ -387,6 +397,9 @@ func (c client) endpointFails(n *Need) *Cause {
 		if i := at.listener(c.dialed(n)); i < 0 || programOf(at.sockets.Items[i]) != "" || at.sockets.Items[i].Comm == "" || len(at.config.Of(component.Server).Settings) > 0 {
 			return nil
 		}
+	}
+	if at == nil && c.all.advertises(c.dialed(n)) { // the node has lost its address, and nothing stands in front of it
+		return nil
 	}
 	mayBeAnyHost := at == nil && !closes && !c.sharedEndpoint(n.Target)
 	if n.Provider = (Party{Component: component.APIServer}); ready < 0 || mayBeAnyHost {

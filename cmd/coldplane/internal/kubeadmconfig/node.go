@@ -14,6 +14,7 @@ import (
 	"coldplane/analyze"
 	"coldplane/analyze/kubeadm"
 	"coldplane/analyze/kubeconfig"
+	"coldplane/analyze/pki"
 	"coldplane/analyze/running"
 	"coldplane/analyze/staticpod"
 	"coldplane/bundle"
@@ -178,7 +179,7 @@ func (n Node) names(file string) (out []string) {
 	if err != nil {
 		return nil
 	}
-	return kubeadmmerge.SANs(kubeadmmerge.Certificate(b))
+	return pki.Names(kubeadmmerge.Certificate(b))
 }
 
 // KeepSANs extends an edit so that kubeadm issues the node's certificates with all the names that they have now.

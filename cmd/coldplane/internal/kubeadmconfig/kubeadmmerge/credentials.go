@@ -12,6 +12,7 @@ import (
 	clientv1 "k8s.io/client-go/tools/clientcmd/api/v1"
 	"sigs.k8s.io/yaml"
 
+	"coldplane/analyze/pki"
 	"coldplane/internal/evidence/distro"
 	"coldplane/internal/text/userinfo"
 )
@@ -24,17 +25,6 @@ func Certificate(content []byte) *x509.Certificate {
 		}
 	}
 	return nil
-}
-
-// SANs returns the addresses and names of a certificate, which may be nil.
-func SANs(cert *x509.Certificate) (names []string) {
-	if cert == nil {
-		return nil
-	}
-	for _, ip := range cert.IPAddresses {
-		names = append(names, ip.String())
-	}
-	return append(names, cert.DNSNames...)
 }
 
 func (m *Merge) certificate(file string, generated []byte) ([]byte, error) {
@@ -57,7 +47,7 @@ func (m *Merge) compare(file string, old, issued *x509.Certificate) {
 	if old.IsCA && !bytes.Equal(old.RawSubjectPublicKeyInfo, issued.RawSubjectPublicKeyInfo) {
 		m.refuse(file, "the CA would get another key")
 	}
-	if lost := slices.DeleteFunc(SANs(old), func(name string) bool { return slices.Contains(SANs(issued), name) }); len(lost) > 0 {
+	if lost := slices.DeleteFunc(pki.Names(old), func(name string) bool { return slices.Contains(pki.Names(issued), name) }); len(lost) > 0 {
 		m.refuse(file, "it would lose the SANs %s", strings.Join(lost, ", "))
 	}
 }

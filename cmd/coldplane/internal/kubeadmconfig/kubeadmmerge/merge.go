@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"coldplane/analyze"
+	"coldplane/bundle"
 	"coldplane/internal/model/podsettings"
 )
 
@@ -53,7 +54,10 @@ func (m *Merge) Run() (Result, error) {
 		if err != nil {
 			return err
 		}
-		if isCopy := bytes.Equal(generated, m.read("/"+name)); isCopy && !isManifest(name) || isAmong(m.Replace, "/"+name) {
+		if isAmong(m.Replace, "/"+name) {
+			return nil
+		}
+		if isCopy := bytes.Equal(generated, m.read("/"+name)); isCopy && !isManifest(name) {
 			return nil
 		}
 		content, err := merge("/"+name, generated)
@@ -94,13 +98,15 @@ func (m *Merge) mergerOf(file string) func(file string, generated []byte) ([]byt
 
 func isManifest(file string) bool { return path.Base(path.Dir(file)) == "manifests" }
 
-// read returns a file of the node, or nil.
-func (m *Merge) read(file string) []byte {
+// read returns a file of the node, or nil. One that is there and cannot be read refuses the merge, because it cannot be compared.
+func (m *Merge) read(file string) (content []byte) {
 	f, err := m.Node.Node().Stat(file)
-	if err != nil {
-		return nil
+	if err == nil {
+		content, err = f.Bytes(1 << 20)
 	}
-	content, _ := f.Bytes(1 << 20) // one that cannot be read has nothing to keep
+	if reason := bundle.ReasonOf(err); err != nil && file != "" && reason != bundle.Absent && reason != bundle.NotCollected {
+		m.refuse(file, "the node's file cannot be read (%s), so nothing shows what would change", reason)
+	}
 	return content
 }
 
@@ -111,5 +117,7 @@ func isAmong(names []string, file string) bool {
 func (m *Merge) carry(file, what string) { m.result.Carried = append(m.result.Carried, file+": "+what) }
 
 func (m *Merge) refuse(file, format string, args ...any) {
-	m.result.Refused = append(m.result.Refused, file+": "+fmt.Sprintf(format, args...))
+	if line := file + ": " + fmt.Sprintf(format, args...); !slices.Contains(m.result.Refused, line) {
+		m.result.Refused = append(m.result.Refused, line)
+	}
 }
