@@ -137,6 +137,21 @@ func (c *cluster) newDefaults(n *node, target releases.Version) (text msg.Text) 
 	return text
 }
 
+// newEtcd says what the upgrade does to a member in a static pod, and is "" for any other.
+func (c *cluster) newEtcd(n *node, target releases.Version) (text msg.Text) {
+	pod := n.pod(component.Etcd)
+	if pod == nil || c.config.External() {
+		return ""
+	}
+	if tag := defaults.EtcdTag(target.Minor, c.config.KubernetesVersion, &c.config.ClusterConfiguration); tag != "" && tag != pod.ImageTag() {
+		text = msg.Sprintf("etcd goes from %s to %s.", pod.ImageTag(), tag)
+	}
+	if _, hasJoined := pod.Flag("initial-cluster-state"); hasJoined {
+		text = msg.Sentences(text, msg.Text("kubeadm resets --initial-cluster and --initial-cluster-state, which a member with data ignores."))
+	}
+	return text
+}
+
 // changedSettings names the settings, other than the image, in which two pods differ.
 func changedSettings(was, is *corev1.Pod) []string {
 	before, after := podsettings.Of(was), podsettings.Of(is)
@@ -147,7 +162,7 @@ func (s kubeadmScript) upgradeNode(a upgradeNode) bool {
 	n := a.node
 	version, _ := releases.Parse(a.version)
 	text := msg.Sprintf("Upgrade the control plane of this node. Install kubeadm %s first, or the command fails.", a.version)
-	text = msg.Sentences(text, msg.Text("That changes the images, renews the certificates and writes the kubelet's configuration again."), s.newDefaults(n, version))
+	text = msg.Sentences(text, msg.Text("That changes the images, renews the certificates and writes the kubelet's configuration again."), s.newDefaults(n, version), s.newEtcd(n, version))
 	commands := []string{runbook.Guard(`test "$(kubeadm version -o short)" = `+shell.Quote(a.version), "install kubeadm "+a.version+" first"),
 		s.mkdir(n), "cp -a " + shell.Quote(s.manifests(n)) + " " + s.work + "/"}
 	flags := upgradeflags.Of(s.engine.Ctx(n.files))

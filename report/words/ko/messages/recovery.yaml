@@ -117,6 +117,8 @@
 "Renew %s on %s": "%[2]s에서 %[1]s 갱신"
 "The upgrade of %s would undo the manual change of %s. Put it into kubeadm-config or a patch, then collect and analyze again.": "%s을(를) 업그레이드하면 %s의 수동 변경이 되돌려집니다. 그 변경을 kubeadm-config나 패치에 넣은 뒤 다시 수집하고 분석하십시오."
 "That changes the images, renews the certificates and writes the kubelet's configuration again.": "이미지가 바뀌고, 인증서가 갱신되며, kubelet 설정이 다시 작성됩니다."
+"etcd goes from %s to %s.": "etcd가 %s에서 %s(으)로 바뀝니다."
+"kubeadm resets --initial-cluster and --initial-cluster-state, which a member with data ignores.": "kubeadm이 --initial-cluster와 --initial-cluster-state를 초기화합니다. 데이터가 있는 멤버는 이 플래그를 무시합니다."
 "kubeadm's own flags may change too.": "kubeadm 자체의 플래그도 바뀔 수 있습니다."
 "The new kubeadm has other defaults for %s.": "새 kubeadm은 %s의 기본값이 다릅니다."
 "The probes then refer to their port by name (port: probe-port).": "이후 프로브는 포트를 이름으로 참조합니다(port: probe-port)."
