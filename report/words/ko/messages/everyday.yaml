@@ -17,6 +17,7 @@
 "Give etcd's member its new peer URL.": "etcd 멤버에 새 피어 URL을 설정하십시오."
 "Replace the address where this node uses it, and restart the kubelet.": "이 노드가 그 주소를 쓰는 곳을 바꾸고 kubelet을 재시작하십시오."
 "Back up the credentials, and issue the certificates of the API server and etcd for the new address.": "자격 증명을 백업하고 API 서버와 etcd의 인증서를 새 주소로 발급하십시오."
+"Back up the credentials, and issue a new pki/apiserver.crt for the new address.": "자격 증명을 백업하고 새 주소로 pki/apiserver.crt를 새로 발급하십시오."
 "Replace the address in the ConfigMaps kubeadm-config, kube-proxy and cluster-info.": "ConfigMap kubeadm-config, kube-proxy, cluster-info의 주소를 바꾸십시오."
 "Restart the kubelet.": "kubelet을 재시작하십시오."
 "Copy admin.conf, which gives full access to the cluster. An old file stays beside it. If KUBECONFIG names another file, unset it.": "클러스터의 모든 권한을 주는 admin.conf를 복사하십시오. 기존 파일은 옆에 남습니다. KUBECONFIG가 다른 파일을 가리키면 해제하십시오."
