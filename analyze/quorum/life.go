@@ -36,6 +36,7 @@ func observe(c *analyze.Ctx, v *View, g *gathered, alone map[*bundle.Node]logs.P
 	}
 	for _, cl := range v.Clusters {
 		cl.status(g, note)
+		cl.listedBy(note)
 	}
 	v.health(g, note)
 	for _, f := range g.failures {
@@ -104,6 +105,20 @@ func (c *Cluster) status(g *gathered, note func(*Member, proof)) {
 			c.Leader, c.LeaderRef = s.Leader, s.Ref
 		case strings.Contains(s.Errors, "no leader"):
 			c.NoLeader = append(c.NoLeader, analyze.See(s.Ref, s.Text))
+		}
+	}
+}
+
+// listedBy takes the member lists that the collector got. The member that gave one has answered,
+// even if it does not at the URL that it advertises. A saved list may be of any age.
+func (c *Cluster) listedBy(note func(*Member, proof)) {
+	for _, s := range c.Sources {
+		m := c.Member(s.Self)
+		if m == nil || s.Kind != List || s.Node == nil || s.Node.CollectedAt.IsZero() {
+			continue
+		}
+		if f, err := s.Node.Stat("/etcd/members.json"); err == nil && f.Collected() && f.Path == s.Ref.Path {
+			note(m, proof{Proof: Proof{Life: Alive, Ref: s.Ref, Message: msg.Text("it gave the member list"), asked: true}})
 		}
 	}
 }

@@ -121,7 +121,7 @@ func (x *fitting) inTheWay(whole *draft) *report.Finding {
 	}
 	for _, d := range drafts {
 		for _, f := range x.findings() {
-			if x.putsIntoEffect(d, f, d == whole) {
+			if x.putsIntoEffect(d, f, d == whole) || x.keepsPodsDown(d, f) {
 				return f
 			}
 		}
@@ -151,6 +151,17 @@ func (x *fitting) putsIntoEffect(d *draft, f *report.Finding, isWhole bool) bool
 	// Without a repair, a component that is down already loses nothing.
 	works := n.is(of, health.Up) || x.Rancher() && (n.is(component.Server, health.Up) || x.plan.stops(n))
 	return works && slices.Contains(refusedAtStart, f.Reason) || !x.tried[f.ID] && x.repairOf(f) != nil || f.Reason == reason.DuplicateManifest && x.tried[f.ID]
+}
+
+// keepsPodsDown reports a kubelet or a runtime that does not run, on a node where a draft relies on it to start a static pod.
+func (x *fitting) keepsPodsDown(d *draft, f *report.Finding) bool {
+	n := x.where(f)
+	isStarter := f.Component == component.Kubelet || f.Component == component.Runtime
+	if !x.Kubeadm || n == nil || !isStarter || !f.Severity.AtLeast(report.High) || f.Kind == report.Risk || x.covers(x.plan, f) {
+		return false
+	}
+	isDown := n.is(f.Component, health.Down) || n.health != nil && n.health.Of(f.Component).Restarting
+	return isDown && slices.ContainsFunc(podOrder, func(pod report.ComponentName) bool { return d.plan.restarts(n, pod) })
 }
 
 // blocked is the component whose next start a finding prevents, or gives another manifest; "" if there is none.

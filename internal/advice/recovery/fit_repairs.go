@@ -69,7 +69,7 @@ func (c *cluster) localPlan(f *report.Finding) *plan {
 
 var localPlans = []string{"fix-flag", "fix-file", "fix-mount", "fix-probe", "fix-address", "bypass-proxy", "resume-process", "lift-limit", "use-local-image",
 	"fix-runtime", "align-cgroup-driver", "swap-off", "start-balancer", "restore-access", "restore-file", "align-key", "write-manifest", "kubelet-config",
-	"start-service", "restart", "renew-certificates", "kubelet-credentials", "reissue"}
+	"start-service", "restart", "renew-certificates", "kubelet-credentials", "reissue", "restore-encryption", "fix-static-pod-path"}
 
 // startupChange is the edit without which the program of a finding does not start; zero if none is known.
 func startupChange(f *report.Finding) report.Change {

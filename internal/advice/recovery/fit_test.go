@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"coldplane/internal/tools/testenv"
+	"coldplane/report"
 )
 
 func writeIn(t *testing.T, root, file, content string) {
@@ -43,6 +44,39 @@ func TestPlanRepairsWhatBlocksAStart(t *testing.T) {
 			}
 			expectAdvice(t, analyzed(t, time.Time{}, root), c.plan, c.want, c.not)
 		})
+	}
+}
+
+// Only the kubelet starts a container that a plan has stopped.
+func TestNoRestartWithoutAKubelet(t *testing.T) {
+	const running = "\"activeState\": \"active\",\n  \"subState\": \"running\",\n  \"fileState\": \"enabled\",\n  \"result\": \"success\",\n  \"mainPID\": 108"
+	for name, c := range map[string]struct{ unit, plan, want, not string }{
+		"stopped": {`"activeState": "inactive", "subState": "dead", "fileState": "enabled", "result": "success"`, "fix-flag", `--leader-elect\b.*Start the kubelet service|Start the kubelet service.*--leader-elect\b`, ""},
+		"failing": {`"activeState": "activating", "subState": "auto-restart", "fileState": "enabled", "result": "exit-code"`, "", `^: Fix NOD106 first`, `stop_containers|crictl stop`},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			root := unpacked(t, testdata+"corpus/scheduler-flag-typo/cp1.tar.zst")
+			replaceIn(t, root+"/host/units.json", running, c.unit)
+			replaceIn(t, root+"/host/processes.json", "\"comm\": \"kubelet\",\n  \"exe\": \"/usr/bin/kubelet\",\n  \"args\": [\n   \"/usr/bin/kubelet\"", `"comm": "sleep", "args": ["sleep"`)
+			expectAdvice(t, analyzed(t, time.Time{}, root), c.plan, c.want, c.not)
+		})
+	}
+}
+
+func TestStaticPodPathIsCorrected(t *testing.T) {
+	root := unpacked(t, testdata+"corpus/untouched-one/cp1.tar.zst")
+	replaceIn(t, root+"/var/lib/kubelet/config.yaml", "staticPodPath: /etc/kubernetes/manifests", "staticPodPath: /etc/kubernetes/manifest")
+	expectAdvice(t, analyzed(t, time.Time{}, root), "fix-static-pod-path", `staticPodPath: /etc/kubernetes/manifests.*restart kubelet`, "")
+}
+
+// A member that gave the collector its list runs, although its advertised URL refuses connections.
+func TestMemberThatAnswersIsUp(t *testing.T) {
+	root := unpacked(t, testdata+"corpus/untouched-one/cp1.tar.zst")
+	writeIn(t, root, "etcd/status.json", `[{"endpoint": "https://10.77.0.11:2379", "error": "dial tcp 10.77.0.11:2379: connect: connection refused", "health": false}]`)
+	quorum, _ := report.Fact[report.Quorum](analyzed(t, time.Time{}, root), report.FactQuorum)
+	if quorum.AliveMin != 1 {
+		t.Errorf("%d members are up, want 1", quorum.AliveMin)
 	}
 }
 

@@ -56,6 +56,9 @@ func correctAddress(c *cluster, n *node, d defect.WrongAddress) *plan {
 	if !plain.MatchString(d.Dialed + d.Listens) {
 		return nil
 	}
+	if d.OnlyOn != "" {
+		return listenToOthers(c, d)
+	}
 	if s := d.Provider; s != nil && s.Value == d.Listens && d.Dialed == usual[2] {
 		if strings.Contains(n.read("/etc/crictl.yaml"), d.Listens) { // the move was meant, and its other clients have followed
 			return nil
@@ -76,4 +79,18 @@ func correctAddress(c *cluster, n *node, d defect.WrongAddress) *plan {
 		}
 	}
 	return nil
+}
+
+// listenToOthers lets an etcd that listens only on loopback listen at the URL that it advertises, too.
+func listenToOthers(c *cluster, d defect.WrongAddress) *plan {
+	n, s, url := c.first(func(n *node) bool { return n.files != nil && n.files.Name == d.OnlyOn }), d.Provider, "https://"+d.Dialed
+	if n == nil || s == nil || s.Name != "listen-client-urls" || !s.Known() {
+		return nil
+	}
+	host, _, _ := net.SplitHostPort(d.Dialed)
+	advertised := c.settings(n, component.Etcd).Last("advertise-client-urls")
+	if net.ParseIP(host) == nil || advertised == nil || !slices.Contains(strings.Split(advertised.Value, ","), url) {
+		return nil
+	}
+	return changingLine(n, component.Etcd, s, replacing(s.Value, s.Value+","+url), msg.Sprintf("Let etcd on %s listen on %s too", n.name, d.Dialed), "")
 }

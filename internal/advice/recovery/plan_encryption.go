@@ -1,14 +1,17 @@
 package recovery
 
 import (
+	"encoding/json"
 	"slices"
 	"strconv"
 	"strings"
 
 	"go.yaml.in/yaml/v3"
 
+	"coldplane/analyze/staticpod"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/defect"
+	"coldplane/internal/model/podsettings"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -36,6 +39,63 @@ func shareEncryption(c *cluster, root *report.Finding) *plan {
 		return nil
 	}
 	return p
+}
+
+// restoreEncryption gives an API server its encryption configuration back, if its pod had one when it last worked.
+// Whatever dropped that flag has rewritten the manifest, so the other flags and mounts that went come back too.
+func restoreEncryption(c *cluster, n *node, d defect.KeyMissing) *plan {
+	const flag = podsettings.Flag + "encryption-provider-config"
+	pod := n.pod(component.APIServer)
+	if d.File != "" || pod == nil || pod.Main() != 0 {
+		return nil
+	}
+	worked := podsettings.LastWorking(c.engine.Ctx(n.files), string(component.APIServer))
+	if !printable(flag, worked[flag]) || worked[flag] == "" {
+		return nil
+	}
+	fields, unknown := restoring(pod, worked)
+	var caveat msg.Text
+	if unknown != nil {
+		caveat = msg.Sprintf("The pod also had %s. Add that by hand, because the input does not show the value.", msg.List(unknown, 0))
+	}
+	return changingPod(n, pod, msg.Text("Give kube-apiserver its encryption configuration again, with the other settings that its manifest has lost"), caveat, fields...)
+}
+
+// restoring returns the edits that add to a pod the flags, variables and mounts that it lacks. unknown are those whose values are masked.
+func restoring(pod *staticpod.Pod, earlier podsettings.Settings) (fields []field, unknown []string) {
+	has, want := podsettings.Of(&pod.Pod), podsettings.Of(&pod.Pod)
+	for _, name := range slices.Concat(earlier.Names(podsettings.Flag), earlier.Names(podsettings.Env), earlier.Names(podsettings.Mount)) {
+		if _, stayed := has[name]; stayed {
+			continue
+		}
+		if printable(name, earlier[name]) {
+			want[name] = earlier[name]
+		} else {
+			unknown = append(unknown, name)
+		}
+	}
+	before, after := pod.Pod.Spec, pod.Pod.DeepCopy()
+	if want.Apply(after, nil) != nil {
+		return nil, nil
+	}
+	old, main := before.Containers[0], after.Spec.Containers[0]
+	return slices.Concat(
+		appending(container(pod)+"/command", main.Command[len(old.Command):]),
+		appending(container(pod)+"/env", main.Env[len(old.Env):]),
+		appending(container(pod)+"/volumeMounts", main.VolumeMounts[len(old.VolumeMounts):]),
+		appending("/spec/volumes", after.Spec.Volumes[len(before.Volumes):]),
+	), unknown
+}
+
+// appending returns the edits that add items of Kubernetes' types to the list at a JSON pointer.
+func appending[T any](list string, items []T) (fields []field) {
+	for _, item := range items {
+		var value any
+		if text, err := json.Marshal(item); err == nil && json.Unmarshal(text, &value) == nil {
+			fields = append(fields, field{list + "/-", value})
+		}
+	}
+	return fields
 }
 
 // readPlainText lets the API servers read what was stored before encryption was turned on. The first provider still encrypts.

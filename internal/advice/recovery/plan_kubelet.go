@@ -4,7 +4,10 @@ import (
 	"cmp"
 	"slices"
 
+	"coldplane/bundle"
 	"coldplane/internal/advice/shell"
+	"coldplane/internal/model/component"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/event"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
@@ -57,4 +60,17 @@ func (c *cluster) issuerFor(n *node) *node {
 		return nil
 	}
 	return c.node(via)
+}
+
+// correctStaticPodPath points the kubelet at the manifests, if the directory that it reads has none.
+func correctStaticPodPath(c *cluster, n *node, d defect.StaticPodPath) *plan {
+	s := c.settings(n, component.Kubelet).Last("staticPodPath", "pod-manifest-path")
+	if !c.Kubeadm || d.Dir == "" || s == nil || s.Name != "staticPodPath" || s.Value == "" || !plain.MatchString(d.Dir+s.Value) {
+		return nil
+	}
+	if _, err := n.files.Stat(s.Value); !bundle.IsAbsent(err) {
+		return nil
+	}
+	return changingLine(n, component.Kubelet, s, replacing(s.Value, d.Dir), msg.Sprintf("Let the kubelet read its static pods from %s", d.Dir),
+		msg.Text("Check afterwards that the ConfigMap kubelet-config has the same value, because an upgrade writes it to every node."))
 }

@@ -110,10 +110,12 @@ var planners = []planner{
 	{"register-node", nil, forDefect(registerAgain)},
 	{"read-unencrypted", []report.Reason{reason.EncryptionKeyMissing}, readPlainText},
 	{"share-encryption", []report.Reason{reason.EncryptionKeyMissing}, shareEncryption},
+	{"restore-encryption", []report.Reason{reason.EncryptionKeyMissing}, forDefect(restoreEncryption)},
 	{"uncordon", nil, forObject(uncordon)},
 	{"finish-removal", nil, finishRemoval},
 	{useDataPlan, nil, seeingParked(chooseData)},
 	{"return-manifests", nil, returnManifests},
+	{"fix-static-pod-path", nil, forDefect(correctStaticPodPath)},
 	{"remove-api-service", nil, forObject(removeAPIService)},
 	{"approve-csrs", nil, forObject(approveRequests)},
 	{"remove-duplicate", []report.Reason{reason.DuplicateManifest}, removeDuplicate},
@@ -254,6 +256,9 @@ func (c *cluster) waitFor(obstacle, root *report.Finding) {
 		return
 	}
 	why := msg.Sprintf("Fix %s first, because a restart is not safe until then.", obstacle.Rule)
+	if obstacle.Node != "" && len(c.nodes) > 1 {
+		why = msg.Sprintf("Fix %s on %s first, because a restart is not safe until then.", obstacle.Rule, obstacle.Node)
+	}
 	root.Fix = slices.Concat(obstacle.Fix, []report.Step{{Text: "Collect and analyze again to get the plan for the root cause."}})
 	if obstacle.Reason != reason.DataOutsideHostPath && obstacle != root { // its first step says so
 		root.Fix = slices.Insert(root.Fix, 0, report.Step{Text: c.engine.Render(why)})

@@ -39,7 +39,7 @@ func ofData(p shell.Platform, d any) steps {
 	case defect.DataDirEmpty:
 		stop := msg.Text("Do not let etcd start on this directory.")
 		if d.Started {
-			stop = msg.Text("Stop kube-apiserver and then etcd on this node. Every write to the empty cluster makes recovery harder.")
+			stop = msg.Text("Stop the API servers that use this etcd, and then etcd itself. Every write to the empty cluster makes recovery harder.")
 		}
 		if d.Started && p.HasServer() {
 			stop = stopServer
@@ -53,7 +53,7 @@ func ofData(p shell.Platform, d any) steps {
 				"lsblk -f; journalctl -b --no-pager | grep -F "+shell.Quote(d.Disk.Target)+" | head")}
 		}
 		if d.Moved != "" {
-			back := steps{look.Do(stop), look.Host(msg.Sprintf("Check that %s is this member's latest data. If so, point etcd at it or copy it back.", d.Moved), "ls -lR --time-style=full-iso "+shell.Quote(d.Moved))}
+			back := steps{look.Do(stop), look.Host(msg.Sprintf("Check that %s is this member's latest data. If so, point etcd at it or copy it back. Then start etcd, and the API servers after it.", d.Moved), "ls -lR --time-style=full-iso "+shell.Quote(d.Moved))}
 			if d.Whole {
 				return back
 			}

@@ -137,6 +137,9 @@ func ofConnection(_ shell.Platform, d any) steps {
 		}
 		return steps{look.Host(text, "{ journalctl -k --no-pager; cat /var/log/audit/audit.log; } | grep -i denied | grep -F -e "+shell.Quote(d.Program)+" | tail")}
 	case defect.WrongAddress:
+		if d.OnlyOn != "" {
+			return do(msg.Sprintf("On %s, add %s to the addresses on which it listens, and restart it.", d.OnlyOn, d.Dialed))
+		}
 		if strings.HasPrefix(d.Dialed, "/") {
 			return do(msg.Text("Correct whichever of the two was changed, and restart that service. Running containers are not affected."))
 		}

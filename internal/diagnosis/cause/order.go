@@ -40,7 +40,7 @@ func (r Root) Explained() (out []*Hypothesis) {
 func compare(a, b Root) int {
 	return cmp.Or(first(a.Reason == reason.RecoveryUnfinished, b.Reason == reason.RecoveryUnfinished),
 		cmp.Compare(a.Tier, b.Tier), cmp.Compare(b.breadth, a.breadth), cmp.Compare(b.rank, a.rank), first(a.harmful, b.harmful),
-		cmp.Compare(b.proof, a.proof), earliest(a.onset, b.onset))
+		cmp.Compare(b.proof, a.proof), first(a.Confidence != report.Possible, b.Confidence != report.Possible), earliest(a.onset, b.onset))
 }
 
 // breakTie orders roots that the evidence does not tell apart. The names of nodes play no part.

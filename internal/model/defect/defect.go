@@ -139,6 +139,8 @@ type (
 		Client          report.ComponentName
 		Dialed, Listens string
 		Provider        *config.Setting // that sets Listens; nil for a default
+		// OnlyOn names the provider's node, if that is another one and Listens is on its loopback interface.
+		OnlyOn string
 	}
 	// FrontDown is a load balancer or virtual IP that fails in front of an API server that works.
 	FrontDown struct{ Address string }

@@ -331,9 +331,13 @@ func (c client) listensElsewhere(n *Need) *Cause {
 		return nil
 	}
 	other := at.config.Of(n.Provider.Component).Last("listen-client-urls", "secure-port")
-	i := slices.IndexFunc(at.sockets.Items, func(s hostfacts.Socket) bool {
+	serves := func(s hostfacts.Socket) bool {
 		return programOf(s) == n.Provider.Component && (other == nil || strings.Contains(other.Value, strconv.Itoa(s.Port)))
-	})
+	}
+	i := slices.IndexFunc(at.sockets.Items, func(s hostfacts.Socket) bool { return serves(s) && (at == c.node || !loopback(s.Address)) })
+	if i < 0 {
+		i = slices.IndexFunc(at.sockets.Items, serves)
+	}
 	if i < 0 {
 		return nil
 	}
@@ -345,6 +349,11 @@ func (c client) listensElsewhere(n *Need) *Cause {
 	}
 	out := c.mismatch(n, listens, actual, other)
 	out.Grounds, out.Evidence = report.GroundsMeasured, append(out.Evidence, at.seeSocket(i))
+	if at != c.node && loopback(at.sockets.Items[i].Address) {
+		out.Text = msg.Sentences(msg.Sprintf("%s on %s listens only on %s, so %s cannot reach it at %s.",
+			n.Provider.Component, at.Name, listens, component.Called(c.name), n.Target), setIn(other))
+		out.Defect = defect.WrongAddress{Client: c.name, Dialed: n.Target, Listens: listens, Provider: other, OnlyOn: at.Name}
+	}
 	return out
 }
 

@@ -72,6 +72,18 @@ func Remnants(c *analyze.Ctx, component string) (all []*Remnant) {
 	return all
 }
 
+// LastWorking returns the settings of a component's pod when it last worked, or nil if nothing shows them.
+func LastWorking(c *analyze.Ctx, component string) (s Settings) {
+	for _, r := range Remnants(c, component) {
+		if r.worked && s == nil {
+			s = maps.Clone(r.Settings)
+		} else if r.worked {
+			maps.Copy(s, r.Settings)
+		}
+	}
+	return s
+}
+
 // FromMirrorPod reads the newest revision of the mirror pod that was ready, or else the newest. The pod may have been deleted.
 func FromMirrorPod(c *analyze.Ctx, component string) *Remnant {
 	set, err := objects.Cluster.Get(c)

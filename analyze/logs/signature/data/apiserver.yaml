@@ -411,7 +411,8 @@
   texts:
     - error in cryptographic primitive
     - invalid bearer token, invalid signature
-    - 'crypto/rsa: verification error'
+    - 'due to an error: crypto/rsa: verification error' # a certificate's error has these words too, in quotes
+    - 'bearer token, crypto/rsa: verification error'
   by: [kube-apiserver]
   in: text
   means: The signature of a token is invalid

@@ -175,7 +175,6 @@
 "etcd created a new WAL, now at index %d, and applies no writes until it passes the database's raft index %d.": "etcd는 새 WAL(현재 인덱스 %d)을 만들었으며 WAL이 데이터베이스의 raft 인덱스 %d을(를) 넘을 때까지 쓰기를 적용하지 않습니다."
 "at %s etcd opened a database at revision %s": "%s에 etcd가 리비전 %s의 데이터베이스를 열었음"
 "the snapshot %s was saved at %s": "스냅샷 %s의 저장 시각은 %s"
-"Stop kube-apiserver and then etcd on this node. Every write to the empty cluster makes recovery harder.": "이 노드에서 kube-apiserver를 중지한 다음 etcd를 중지하십시오. 빈 클러스터에 쓰기가 일어날수록 복구가 어려워집니다."
 "%s is an unused etcd data directory. It holds another copy of etcd's data (%s), while etcd uses %s.": "%s은(는) 사용하지 않는 etcd 데이터 디렉터리입니다. 다른 etcd 데이터(%s)가 들어 있으며 etcd는 %s을(를) 사용합니다."
 "Find out what %s holds. Do not start etcd on it before you know.": "%s에 무엇이 들어 있는지 확인하십시오. 확인하기 전에는 그 디렉터리에서 etcd를 시작하지 마십시오."
 "Archive the unused directory off the node. It holds every Secret.": "사용하지 않는 디렉터리를 노드 밖에 보관하십시오. 모든 Secret이 들어 있습니다."

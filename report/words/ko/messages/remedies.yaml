@@ -5,7 +5,6 @@
 "Set the kubelets' clusterDNS to the new address of kube-dns, and restart the pods.": "kubelet의 clusterDNS를 kube-dns의 새 주소로 설정하고 파드를 재시작하십시오."
 "Find the program that uses this certificate. Have its CA issue a new one, and restart the program.": "이 인증서를 사용하는 프로그램을 찾으십시오. 해당 CA에서 새 인증서를 발급받고 프로그램을 재시작하십시오."
 "Find out why %s is not mounted. Keep etcd stopped until it is mounted and has member/snap/db.": "%s이(가) 마운트되지 않은 이유를 찾으십시오. etcd를 중지한 상태에서 마운트하고, member/snap/db가 있는지 확인한 뒤 etcd를 시작하십시오."
-"Check that %s is this member's latest data. If so, point etcd at it or copy it back.": "%s이(가) 이 멤버의 최신 데이터인지 확인하십시오. 맞다면 etcd가 그곳을 가리키게 하거나 원래 위치로 복사하십시오."
 "Keep %s, which alone has those writes. Do not switch back to it, because that loses what was written since.": "해당 쓰기는 %s에만 있으므로 보관하십시오. 그 뒤에 기록된 내용이 유실되므로 그 데이터로 되돌아가지는 마십시오."
 "List the objects that differ, and create again those that are missing.": "차이가 나는 오브젝트를 조회하고, 빠진 것을 다시 만드십시오."
 "Restart the API servers, kube-controller-manager, kube-scheduler and the kubelets. Their caches may still hold what is lost.": "API 서버, kube-controller-manager, kube-scheduler, kubelet을 재시작하십시오. 유실된 내용이 캐시에 남아 있을 수 있습니다."

@@ -226,3 +226,5 @@
 "Check whether the control plane works again. The other fault may prevent that, so go on with the next plan in any case.": "컨트롤 플레인이 다시 동작하는지 확인하십시오. 다른 장애 때문에 아직 동작하지 않을 수 있으므로 결과와 관계없이 다음 계획을 진행하십시오."
 "Write kubeadm's default configuration for the kubelet, which does not start without one.": "kubelet은 설정 없이 시작되지 않으므로 kubeadm의 기본 설정을 작성하십시오."
 "Update each ~/.kube/config that equals the old one.": "이전 파일과 같은 ~/.kube/config를 모두 갱신하십시오."
+"Stop kube-apiserver and then etcd on this node. Every write to the empty cluster makes recovery harder.": "이 노드에서 kube-apiserver를 중지한 다음 etcd를 중지하십시오. 빈 클러스터에 쓰기가 일어날수록 복구가 어려워집니다."
+"Check that %s is this member's latest data. If so, point etcd at it or copy it back.": "%s이(가) 이 멤버의 최신 데이터인지 확인하십시오. 맞다면 etcd가 그곳을 가리키게 하거나 원래 위치로 복사하십시오."
