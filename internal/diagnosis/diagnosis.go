@@ -56,7 +56,7 @@ func (d *Diagnosis) WriteFindings() {
 	}
 	failures, _ := observe.Failures.Get(e.Ctx(nil)) // always there
 	d.now, d.file = d.measure(), &propose.CaseFile{Timeline: &state.Timeline{}, Engine: e, Failures: failures, Machine: facts.MachineEvents(e)}
-	c, proposed := cause.Case{Failures: failures, Up: running(d.now)}, d.hypotheses()
+	c, proposed := cause.Case{Failures: failures, Up: running(d.now), Started: d.started()}, d.hypotheses()
 	if d.oneCluster() {
 		c.Needs, c.Functions, c.Trace = d.needs(proposed), table.Functions(e, d.now), d.file.Trace
 		d.file.Timeline = state.New(e, r, listed(c.Needs), d.now)

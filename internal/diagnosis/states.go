@@ -6,6 +6,8 @@ import (
 	"coldplane/internal/diagnosis/cause"
 	"coldplane/internal/diagnosis/state"
 	"coldplane/internal/diagnosis/state/table"
+	"coldplane/internal/model/component"
+	"coldplane/internal/model/health"
 	"coldplane/report"
 )
 
@@ -26,6 +28,22 @@ func running(now *state.Present) (out []cause.Party) {
 	for of, s := range now.Components {
 		if s.State == report.Alive {
 			out = append(out, cause.Party{Node: of.Node, Component: of.Component})
+		}
+	}
+	return out
+}
+
+// started returns the components that run although they fail, and the etcd members that systemd runs.
+func (d *Diagnosis) started() (out []cause.Party) {
+	for of, s := range d.now.Components {
+		if s.State == report.PlaneDegraded {
+			out = append(out, cause.Party{Node: of.Node, Component: of.Component})
+		}
+	}
+	for _, n := range d.Engine.Set().Nodes {
+		h, _ := health.OnNode.Get(d.Engine.Ctx(n)) // always there
+		if unit := h.Of(component.Etcd).Service; unit != nil && unit.FileState == "enabled" {
+			out = append(out, cause.Party{Node: n.Name, Component: component.Etcd})
 		}
 	}
 	return out

@@ -194,6 +194,9 @@ func missingKey(p *analyze.Pass) error {
 			m.types = append(m.types, fmt.Sprintf("%s: %d", resource, e.f.Live))
 			m.evidence = append(m.evidence, sampleOf(set, e, 3)...)
 		}
+		if len(lacks) == 0 {
+			replacedKey(p, n, c)
+		}
 		for _, key := range keys(lacks) {
 			m := lacks[key]
 			has, instead := "no encryption configuration", msg.Text("It has no encryption configuration.")

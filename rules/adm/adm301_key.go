@@ -5,12 +5,16 @@ import (
 
 	"coldplane/analyze"
 	"coldplane/analyze/etcdstore"
+	"coldplane/analyze/logs"
+	"coldplane/analyze/logs/signature"
 	"coldplane/analyze/objects"
 	"coldplane/bundle"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/defect"
+	"coldplane/internal/model/event"
 	"coldplane/internal/model/health"
 	"coldplane/internal/text/msg"
+	"coldplane/report"
 )
 
 // whereKeyIs looks for the keys that a node's configuration lacks: in its API server's memory, and on the other nodes.
@@ -61,4 +65,21 @@ func (c *encryptionConfig) readsAll(set *objects.Set) bool {
 		}
 	}
 	return true
+}
+
+// replacedKey reports an API server that has a key of every stored name, and still fails to decrypt.
+func replacedKey(p *analyze.Pass, n *bundle.Node, c *encryptionConfig) {
+	l, err := logs.OnNode.Try(p, n)
+	if err != nil || c.Rules == nil || c.Plugins != nil {
+		return
+	}
+	hits := l.Events(signature.APIServer, event.WrongEncryptionKey)
+	if len(hits) == 0 {
+		return
+	}
+	last := hits[len(hits)-1]
+	p.Report(analyze.Finding{Node: n, Subject: "secret of a key", Severity: report.Critical, Confidence: report.Probable, ObservedAt: l.Since(last),
+		Args:     report.Args{Flag: "encryption-provider-config", Path: c.Ref.Origin},
+		Text:     msg.Sprintf("kube-apiserver cannot decrypt objects in etcd, because a key in %s has their key's name and another secret.", c.Ref.Origin),
+		Evidence: []analyze.Evidence{last.See(), analyze.Context(c.Ref, msg.Join(c.Names(), ", ").String())}, Defect: defect.KeyReplaced{File: c.Ref.Origin}})
 }

@@ -115,8 +115,19 @@ func onePair(p *analyze.Pass, c *creds.Credential) {
 		}
 		f.Text = msg.Sentences(msg.Sprintf("%s are not a key pair.", msg.List(flags, 0)), text)
 		f.Defect = defect.NotAKeyPair
+	} else if keptByAdmin(p, c) {
+		f.Defect, f.Text = defect.CAOverwritten{}, msg.Sentences(text, msg.Text("admin.conf still has the certificate of that key."))
 	}
 	p.Report(f)
+}
+
+// keptByAdmin reports that admin.conf trusts exactly the certificate of the cluster CA's key.
+func keptByAdmin(p *analyze.Pass, c *creds.Credential) bool {
+	n, _ := creds.Files.In(p)
+	return c.Role == creds.SigningCA && c.Source.Path == "/etc/kubernetes/pki/ca.crt" && slices.ContainsFunc(n.CAs, func(a *creds.CA) bool {
+		certs := a.Source.Certificates()
+		return a.Config != nil && a.Config.Role == kubeconfig.Admin && len(certs) == 1 && certs[0].SPKI == c.Key.SPKI
+	})
 }
 
 // keyArgs name the file to replace. They are empty if a flag takes the key from another place than

@@ -10,6 +10,7 @@ import (
 	creds "coldplane/analyze/pki"
 	"coldplane/bundle"
 	"coldplane/internal/model/component"
+	"coldplane/internal/model/defect"
 	"coldplane/internal/model/function"
 	"coldplane/internal/model/reason"
 	"coldplane/internal/text/msg"
@@ -106,6 +107,10 @@ func caDiffers(p *analyze.Pass) error {
 		note := msg.Text("")
 		if apart == compared && compared > 2 && saApart(cl) {
 			conf, note = report.Possible, msg.Text("The nodes share no CA or key, so the input may mix two clusters.")
+		}
+		if a := ofAnotherRole(cl, v.as); a != nil {
+			p.Report(wrongCAFile(pl.what, pl.sev, a, v.as))
+			continue
 		}
 		p.Report(differs(pl.what, pl.sev, v.as, conf, note))
 	}
@@ -245,7 +250,7 @@ func differs(what msg.Text, sev report.Severity, as []*creds.CA, conf report.Con
 	return analyze.Finding{
 		Node: first.Node, Subject: what.String(), Severity: sev, Confidence: conf,
 		Text:     msg.Sentences(msg.Sprintf("The %s differs between nodes. It is %s.", what, msg.Join(parts, ", ")), note),
-		Evidence: ev,
+		Evidence: ev, Defect: defect.CAsDiffer{Undecided: !decided && !misnamed},
 	}
 }
 

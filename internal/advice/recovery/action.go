@@ -88,6 +88,8 @@ type (
 		node  *node
 		file  string
 		names []string // to add
+		// required are the SANs that it is issued for, whoever adds them.
+		required []string
 	}
 	reissueKubelet struct{ node *node }
 	// bootstrapKubelet is reissueKubelet for a node without the CA's key.

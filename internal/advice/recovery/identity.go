@@ -170,7 +170,7 @@ func (c *cluster) sharedSANs(n *node) (shared []string) {
 
 // isGenerated reports a name that kubeadm gives a node's certificates without being asked.
 func (c *cluster) isGenerated(n *node, name string) bool {
-	return c.certifies(n, name) || name == "::1" || strings.HasPrefix(name, "kubernetes.default.") || c.isServiceAddress(name)
+	return c.certifies(n, component.APIServer, name) || c.certifies(n, component.Etcd, name)
 }
 
 // isServiceAddress reports the address of the Service kubernetes.

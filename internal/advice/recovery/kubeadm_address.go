@@ -93,7 +93,7 @@ func (s kubeadmScript) readdressCertificates(m move) bool {
 	var commands []string
 	var installed check
 	for _, file := range files {
-		issue, announced, done := s.issue(reissue{m.node, file, []string{m.from}}, "sed -i "+m.keepingSAN()+" "+s.kept("kubeadm.yaml"))
+		issue, announced, done := s.issue(reissue{node: m.node, file: file, names: []string{m.from}}, "sed -i "+m.keepingSAN()+" "+s.kept("kubeadm.yaml"))
 		commands, text, installed = append(commands, issue...), msg.Sentences(text, announced), done
 	}
 	return s.add(m.node, text, installed, commands...)

@@ -50,7 +50,7 @@ func (s kubeadmScript) renderNeeds(a action) bool {
 		draft, file := s.kept("extracted-ca.crt"), pkiDir+"ca.crt"
 		return s.add(a.node, msg.Text("Take the CA certificate from admin.conf, check that it signed the API server's certificate, and put it back."), sameContent(draft, file),
 			s.mkdir(a.node), s.Kubectl()+" config view --raw --minify -o jsonpath='{..certificate-authority-data}' | base64 -d > "+draft,
-			"openssl verify -no_check_time -CAfile "+draft+" "+pkiDir+"apiserver.crt", s.clear(a.node, file), "install -m 644 "+draft+" "+file)
+			"openssl verify -no_check_time -CAfile "+draft+" "+pkiDir+"apiserver.crt", s.clear(a.node, file), s.keepIfThere(a.node, file), "install -m 644 "+draft+" "+file)
 	case copyFiles:
 		return s.copyFiles(a)
 	case wake:
@@ -67,6 +67,14 @@ func (s kubeadmScript) renderNeeds(a action) bool {
 		return s.createBinding(a)
 	}
 	return false
+}
+
+// keepIfThere copies a file that a step overwrites into the work directory.
+func (s kubeadmScript) keepIfThere(n *node, file string) string {
+	if n.read(file) == "" {
+		return ""
+	}
+	return s.keep(file)
 }
 
 // clear makes way for a lost file: a container runtime leaves a directory where a mounted file is missing.

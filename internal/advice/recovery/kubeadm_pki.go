@@ -1,12 +1,14 @@
 package recovery
 
 import (
+	"net"
 	"path"
 	"slices"
 	"strings"
 
 	"coldplane/analyze/pki"
 	"coldplane/internal/advice/runbook"
+	"coldplane/internal/advice/shell"
 	"coldplane/internal/model/component"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -204,7 +206,22 @@ func (s kubeadmScript) issue(a reissue, edits ...string) (commands []string, ann
 	} else {
 		commands = append(commands, s.clear(n, file), "cp "+source+" "+kubeDir)
 	}
-	return commands, announced, sameContent(source, file)
+	installed = sameContent(source, file)
+	for _, name := range a.required {
+		if name != "" && plain.MatchString(name) {
+			installed = installed.After(hasSAN(file, name))
+		}
+	}
+	return commands, announced, installed
+}
+
+// hasSAN is the condition that a certificate is valid for a name or an address.
+func hasSAN(file, name string) string {
+	option := "-checkhost"
+	if net.ParseIP(name) != nil {
+		option = "-checkip"
+	}
+	return "[[ $(openssl x509 -noout -in " + shell.Quote(file) + " " + option + " " + name + ") == *'does match'* ]]"
 }
 
 func (s kubeadmScript) reissueKubelet(n *node) bool {

@@ -10,6 +10,7 @@ import (
 	"coldplane/analyze/staticpod"
 	"coldplane/internal/model/component"
 	"coldplane/internal/model/defect"
+	"coldplane/internal/model/reason"
 	"coldplane/internal/text/lazyregexp"
 	"coldplane/internal/text/msg"
 	"coldplane/report"
@@ -105,6 +106,20 @@ func restoreFile(c *cluster, n *node, d defect.FileLost) *plan {
 		return recreating(p, n)
 	}
 	return p
+}
+
+// restoreCA replaces a ca.crt that was overwritten. All that has read it since must read it again.
+func restoreCA(c *cluster, n *node, _ defect.CAOverwritten) *plan {
+	if !c.Kubeadm {
+		return nil
+	}
+	readers := slices.DeleteFunc(n.components(), func(name report.ComponentName) bool { return name == component.Etcd })
+	fixes := slices.DeleteFunc(c.findings(reason.CADiffers, reason.CertificateUntrusted), func(f *report.Finding) bool {
+		return !slices.ContainsFunc(f.Evidence, func(e report.Evidence) bool {
+			return e.Node == n.files.Name && strings.HasSuffix(e.Path, pkiDir[1:]+"ca.crt")
+		})
+	})
+	return &plan{title: msg.Sprintf("Restore %s on %s", pkiDir+"ca.crt", n.name), fixes: fixes, actions: []action{extractCA{n}, restart{node: n, components: readers}}}
 }
 
 // agreeing are the other nodes that have a file, if it is the same on all of them.

@@ -171,11 +171,15 @@ func reissueFiles(c *cluster, root *report.Finding) *plan {
 		if i < 0 {
 			i, files = len(files), append(files, reissue{node: n, file: file})
 		}
-		if name := f.Args.Address; f.Reason == reason.CertificateNameMismatch && !c.certifies(n, name) {
+		for _, name := range missingSANs(f) {
+			files[i].required = union(files[i].required, []string{name})
+			if c.certifies(n, x.user, name) {
+				continue
+			}
 			if x.user != component.APIServer || name == "" {
 				return nil
 			}
-			files[i].names = append(files[i].names, name)
+			files[i].names = union(files[i].names, []string{name})
 		}
 		if p.fixes = append(p.fixes, f); f == root {
 			p.title = msg.Sprintf("Issue a new %s on %s", strings.TrimPrefix(file, kubeDir), n.name)
@@ -208,18 +212,37 @@ func reissueFiles(c *cluster, root *report.Finding) *plan {
 	return p
 }
 
-// certifies reports whether kubeadm puts a name into the certificates of a node by itself.
-func (c *cluster) certifies(n *node, name string) bool {
-	own := []string{n.name, "localhost", "127.0.0.1", "kubernetes", "kubernetes.default", "kubernetes.default.svc"}
+// missingSANs are the names that a finding says a certificate lacks. One that it does not tell is "".
+func missingSANs(f *report.Finding) []string {
+	if f.Reason != reason.CertificateNameMismatch {
+		return nil
+	}
+	if d, _ := f.Defect.(defect.MissingSANs); d.Names != nil {
+		return d.Names
+	}
+	return []string{f.Args.Address}
+}
+
+// certifies reports whether kubeadm by itself puts a name into the certificates of a node's etcd or API server.
+func (c *cluster) certifies(n *node, of report.ComponentName, name string) bool {
+	own := []string{n.name}
 	if pod := n.pod(component.APIServer); pod != nil {
 		f, _ := pod.Flag("advertise-address")
 		own = append(own, f.Value)
+	}
+	if of == component.Etcd {
+		own = append(own, "localhost", "127.0.0.1", "::1")
+		if c.config != nil && c.config.Etcd.Local != nil {
+			own = slices.Concat(own, c.config.Etcd.Local.ServerCertSANs, c.config.Etcd.Local.PeerCertSANs)
+		}
+		return name != "" && slices.Contains(own, name)
 	}
 	if c.config != nil {
 		endpoint, _, _ := strings.Cut(c.config.ControlPlaneEndpoint, ":")
 		own = append(append(own, endpoint), c.config.APIServer.CertSANs...)
 	}
-	return name != "" && slices.Contains(own, name)
+	ofService := name == "kubernetes" || name == "kubernetes.default" || strings.HasPrefix(name, "kubernetes.default.") || c.isServiceAddress(name)
+	return name != "" && (ofService || slices.Contains(own, name))
 }
 
 // restartStale restarts processes that hold credentials or objects from before a renewal or a restore.

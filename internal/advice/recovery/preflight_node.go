@@ -12,6 +12,8 @@ import (
 
 	"coldplane/internal/advice/runbook"
 	"coldplane/internal/advice/shell"
+	"coldplane/internal/model/reason"
+	"coldplane/report"
 )
 
 // describeNodes gives a script what it needs to refuse another cluster, and a node that somebody else has changed.
@@ -56,11 +58,19 @@ func (s *script) sameCA(n *node) []string {
 	}
 	at := s.at(n)
 	for _, file := range []string{at.PKIPath("ca.crt"), at.PKIPath("server-ca.crt"), at.DataDir + "/agent/server-ca.crt", at.PKIPath("etcd/ca.crt"), n.etcdSetting("trusted-ca-file")} {
+		if s.isInDoubt(n, file) {
+			continue
+		}
 		if block, _ := pem.Decode([]byte(n.read(file))); block != nil && block.Type == "CERTIFICATE" {
 			return []string{fmt.Sprintf("same_ca %s %.16x", shell.Quote(file), sha256.Sum256(block.Bytes))}
 		}
 	}
 	return nil
+}
+
+// isInDoubt reports a CA that does not match its key. The operator may put the right one back before running a script.
+func (s *script) isInDoubt(n *node, file string) bool {
+	return slices.ContainsFunc(s.findings(reason.KeyMismatch), func(f *report.Finding) bool { return s.where(f) == n && f.Args.Path == file })
 }
 
 // sameSnapshots are the guards that no backup job has replaced the snapshots among some files of a node, or one that the plan decompresses.

@@ -97,7 +97,7 @@ var planners = []planner{
 	{"copy-kubeconfig", []report.Reason{reason.StaleKubeconfig}, copyKubeconfig},
 	{"start-balancer", []report.Reason{reason.EndpointUnusable}, startBalancer},
 	{"restore-access", nil, forDefect(restoreAccess)},
-	{"restore-file", nil, forDefect(restoreFile)},
+	{"restore-file", nil, anyOf(forDefect(restoreFile), forDefect(restoreCA))},
 	{"align-key", nil, forDefect(alignKey)},
 	{"restore-binding", nil, anyOf(forObject(recreateBindings), forObject(recreateDefaults))},
 	{"admit-requests", nil, anyOf(forObject(auditPolicy), forObject(liftQuota), forObject(demoteFlowSchema))},

@@ -60,7 +60,7 @@ func ofData(p shell.Platform, d any) steps {
 			return append(back, wayBack(p, defect.DataLost{Missing: true, Voters: d.Voters}))
 		}
 		return steps{look.Do(stop),
-			look.Host("Look for the real data on an unmounted disk or under another path. If you find it, mount it or point etcd at it.", "lsblk -f; findmnt "+shell.Quote(d.Dir)+"; find / -xdev -path '*/member/snap/db' -ls 2>/dev/null"),
+			look.Host("Look for the real data on an unmounted disk or under another path. If you find it, mount it or point etcd at it. Then start etcd, and the API servers after it.", "lsblk -f; findmnt "+shell.Quote(d.Dir)+"; find / -xdev -path '*/member/snap/db' -ls 2>/dev/null"),
 			wayBack(p, defect.DataLost{Missing: true})}
 	case defect.SQLiteLost:
 		putBack := look.Destroys(report.RewritesSQLite, look.Do(msg.Sprintf("Move %s and its -wal and -shm files aside. Put a copy that passes PRAGMA integrity_check in its place, and start the server with the same token.", d.Path)))

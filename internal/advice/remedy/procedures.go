@@ -27,6 +27,12 @@ func ofProcedures(p shell.Platform, d any) steps {
 		return goOn(d)
 	case defect.OnlyEncrypted:
 		return ofPlain(p, defect.NoIdentityProvider)
+	case defect.CAsDiffer:
+		return alignCAs(d)
+	case defect.CAOverwritten:
+		return do(msg.Text("Keep a copy of ca.crt, and write the certificate-authority-data of admin.conf into its place. Then restart the control plane. Do not generate a new CA."))
+	case defect.KeyReplaced:
+		return keepBothKeys(d)
 	case defect.KeyMissing:
 		return returnKey(d)
 	case defect.SecondInit:
@@ -85,6 +91,22 @@ func returnKey(d defect.KeyMissing) (out steps) {
 		"grep -rls EncryptionConfiguration /etc /root /home /var/backups"),
 		look.Do("Add it to the configuration of every API server, after the first key, and restart them one at a time. Keep the new key too."),
 		look.Do("Rewrite the objects before you remove the old key. Without the key they cannot be read: delete them in etcd, and create them again."))
+}
+
+// keepBothKeys relies on kube-apiserver trying every key of a name, in their order.
+func keepBothKeys(d defect.KeyReplaced) steps {
+	return steps{look.Host("Look for the earlier secret of that key: beside the file, on every control plane node, in backups and in your configuration management.",
+		"grep -rls EncryptionConfiguration /etc /root /home /var/backups"),
+		look.Do(msg.Sprintf("In %s, list both secrets as two keys of the same name, the one to keep first. Objects may have been written with either. Then restart the API servers one at a time.", d.File)),
+		look.Do("Rewrite the objects before you remove one of the two. With aescbc, a few objects may be readable only with the keys in the other order.")}
+}
+
+func alignCAs(d defect.CAsDiffer) (out steps) {
+	if d.Undecided {
+		out = do(msg.Text("Find out which CA is the right one: it has issued the certificates that worked before. If a flag names the wrong file, correct that flag and replace nothing."))
+	}
+	return append(out, look.Do("On the node with the wrong CA, keep a copy of its certificates and keys. Then copy the right CA's certificate and key to it."),
+		look.Do("Issue that node's certificates again, and restart its control plane. If the input mixes two clusters, analyze each one separately."))
 }
 
 func finish(s defect.Undone) steps {

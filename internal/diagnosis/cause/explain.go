@@ -22,6 +22,7 @@ type Case struct {
 	Functions []report.Function // nil if they were not judged
 	Failures  []observe.Group
 	Up        []Party // the components that were seen running
+	Started   []Party // those that wait for no kubelet: their processes run, or systemd starts them
 	// Trace proposes leads for a root. It may be nil.
 	Trace func(Root) []Lead
 }

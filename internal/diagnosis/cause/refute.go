@@ -75,6 +75,8 @@ func failsOtherwise(a, b *Hypothesis) bool {
 		return a.Args.StoppedUnit == ""
 	case b.says(reason.ConnectionRefused, reason.HostUnreachable): // what refuses requests, or is slow, accepts connections
 		return answers(a) && a.Kind == report.Fault && !a.Reported && !a.readAtStart()
+	case b.says(reason.ImagePullFailed) && b.Kind == report.Fault: // a kubelet that is down tries no pull
+		return a.about(component.Kubelet) && a.says(reason.KubeletDown, reason.FileUnreadable)
 	case b.says(reason.EndpointRefuses): // kube-apiserver refuses a credential before it asks etcd
 		return a.about(component.Etcd, component.EtcdCluster, component.Host)
 	case b.says(reason.FatalError, reason.Panic): // the kubelet stops it from outside, which leaves no error

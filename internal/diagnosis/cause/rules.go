@@ -249,7 +249,7 @@ func (c *search) notStarted(a, b *Hypothesis) bool {
 	}
 	for _, p := range missing {
 		balancer := p.Component == component.Endpoint && !b.silent() // it need not be a pod
-		pod := slices.Contains(component.StaticPods, p.Component) && !balancer
+		pod := slices.Contains(component.StaticPods, p.Component) && !balancer && !slices.ContainsFunc(c.Started, p.is)
 		needsRuntime := pod || p.Component == component.Kubelet
 		for _, s := range a.stops {
 			runtime := s.Component == component.Runtime && needsRuntime

@@ -163,6 +163,8 @@ func (c *CaseFile) lead(r cause.Root, x edit, basis cause.Basis) cause.Lead {
 		if l.Args.Change = cmp.Or(r.Args.Change, undo); basis < cause.Inferred && !aboutFile { // it says so itself
 			l.Text, l.Evidence = "", nil
 		}
+	case r.Reason == reason.FileUnreadable && x.field != nil && !x.isFlag() && x.field.To == r.Args.Path: // the file may never have been there
+		l.Defect = changed
 	case r.Kind == report.Fault && undo == (report.Change{}) && (basis == cause.Cited || !r.Reported):
 	case x.isFlag():
 		l.Args.Flag, l.Args.Change, l.Defect = x.field.Name[2:], undo, changed

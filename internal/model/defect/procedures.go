@@ -44,6 +44,14 @@ type (
 		File  string
 		Rules []int
 	}
+	// CAsDiffer is a CA that is not the same on all nodes.
+	CAsDiffer struct {
+		Undecided bool // nothing shows which one is right
+	}
+	// CAOverwritten is a ca.crt that is not the certificate of its key, which admin.conf still has.
+	CAOverwritten struct{}
+	// KeyReplaced is an encryption key that has the name of the one with which objects were stored, and another secret.
+	KeyReplaced struct{ File string }
 	// KeyMissing is an API server whose encryption configuration lacks the key of stored objects.
 	KeyMissing struct {
 		Node string

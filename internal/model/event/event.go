@@ -139,6 +139,7 @@ const (
 	EtcdTimedOut        report.Reason = "EtcdTimedOut"        // a request to etcd got no answer
 	EtcdCheckFailed     report.Reason = "EtcdCheckFailed"     // the API server's health check of etcd fails
 	StorageFailed       report.Reason = "StorageFailed"       // the API server's own reads, watches or writes fail
+	WrongEncryptionKey  report.Reason = "WrongEncryptionKey"  // the key of its name does not decrypt a stored value
 	DecryptionFailed    report.Reason = "DecryptionFailed"    // a stored value cannot be read
 	KMSUnreachable      report.Reason = "KMSUnreachable"      // the plugin does not answer
 	WebhookFailedOpen   report.Reason = "WebhookFailedOpen"   // the request was allowed (webhook)

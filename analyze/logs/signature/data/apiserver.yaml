@@ -162,6 +162,7 @@
   by: [kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, events]
   in: text
   means: A stored value is encrypted with another key
+  event: WrongEncryptionKey
   reason: EncryptionKeyMissing
   effect: lasting
   sample: 'Warning  FailedMount  10m (x23 over 40m)  kubelet  MountVolume.SetUp failed for volume "default-token-x" : Internal error occurred: invalid padding on input'

@@ -129,11 +129,20 @@ func (r Run) Failed() bool {
 		return false
 	}
 	code := r.ExitCode()
+	if code == 0 && r.quit() {
+		return true
+	}
 	codeDecides := code == 0 || code == 137 || code == 143 || r.Words() == nil // 137 and 143 are SIGKILL and SIGTERM
 	if r.Container != nil && codeDecides {
 		return code != 0
 	}
 	return r.Log.Failed() || r.Log.Words == nil && r.Words() != nil
+}
+
+// quit reports that it ended by itself, for a fault that it named. etcd exits with 0 when its member was removed.
+func (r Run) quit() bool {
+	w := r.Words()
+	return w != nil && !w.Orderly && w.Signature != nil && w.Signature.Effect == signature.Fatal && reason.ClassOf(w.Reason).NamesCause()
 }
 
 // Crashed is Failed for a run whose exit code or last words are known.

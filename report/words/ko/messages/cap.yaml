@@ -304,7 +304,6 @@
 "Stop etcd on this node, and copy the whole data directory to another machine. Do not delete or edit anything in it.": "이 노드의 etcd를 중지하고 데이터 디렉터리 전체를 다른 머신에 복사하십시오. 그 안의 어떤 것도 삭제하거나 편집하지 마십시오."
 "Look for the cause, such as a power loss, a full or failing disk, or a disk that acknowledges writes early.": "정전, 가득 찼거나 고장 나는 디스크, 쓰기 완료를 미리 알리는 디스크 등 원인을 찾으십시오."
 "Set etcd.local.dataDir in kubeadm-config to the directory that etcd uses.": "kubeadm-config의 etcd.local.dataDir을 etcd가 사용하는 디렉터리로 설정하십시오."
-"Look for the real data on an unmounted disk or under another path. If you find it, mount it or point etcd at it.": "마운트되지 않은 디스크나 다른 경로에서 실제 데이터를 찾으십시오. 찾으면 마운트하거나 etcd가 그 경로를 가리키게 하십시오."
 "modified %s": "%s 수정"
 "%s live, %s reclaimable by compaction, free pages unknown": "현재 데이터 %s, 컴팩션으로 회수 가능 %s, 빈 페이지는 알 수 없음"
 "%s live, %s reclaimable by compaction, %s by defragmentation alone": "현재 데이터 %s, 컴팩션으로 회수 가능 %s, 조각 모음만으로 회수 가능 %s"

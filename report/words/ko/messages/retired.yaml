@@ -228,3 +228,4 @@
 "Update each ~/.kube/config that equals the old one.": "이전 파일과 같은 ~/.kube/config를 모두 갱신하십시오."
 "Stop kube-apiserver and then etcd on this node. Every write to the empty cluster makes recovery harder.": "이 노드에서 kube-apiserver를 중지한 다음 etcd를 중지하십시오. 빈 클러스터에 쓰기가 일어날수록 복구가 어려워집니다."
 "Check that %s is this member's latest data. If so, point etcd at it or copy it back.": "%s이(가) 이 멤버의 최신 데이터인지 확인하십시오. 맞다면 etcd가 그곳을 가리키게 하거나 원래 위치로 복사하십시오."
+"Look for the real data on an unmounted disk or under another path. If you find it, mount it or point etcd at it.": "마운트되지 않은 디스크나 다른 경로에서 실제 데이터를 찾으십시오. 찾으면 마운트하거나 etcd가 그 경로를 가리키게 하십시오."
