@@ -14,7 +14,6 @@ expect:
   reason: EncryptionKeyMissing
   outage: true
   advice:
-    - printed: grep -rls
     - run: |
         file=/etc/kubernetes/encryption/config.yaml
         grep -B1 'secret:' /root/earlier.yaml >/root/key.yaml

@@ -171,6 +171,9 @@ func shortName(file string) string {
 
 func (s kubeadmScript) reissue(a reissue) bool {
 	commands, announced, installed := s.issue(a)
+	if len(a.names) > 0 {
+		announced = msg.Sentences(msg.Sprintf("It gets these SANs too, which the plan adds to kubeadm-config: %s.", msg.List(a.names, 0)), announced)
+	}
 	text := msg.Sentences(msg.Sprintf("Back up the credentials and issue a new %s.", strings.TrimPrefix(a.file, kubeDir)), announced)
 	return s.add(a.node, text, installed, commands...)
 }

@@ -249,12 +249,14 @@ func (c *search) notStarted(a, b *Hypothesis) bool {
 	}
 	for _, p := range missing {
 		balancer := p.Component == component.Endpoint && !b.silent() // it need not be a pod
-		pod := slices.Contains(component.StaticPods, p.Component) && !balancer && !slices.ContainsFunc(c.Started, p.is)
+		pod := slices.Contains(component.StaticPods, p.Component) && !balancer
 		needsRuntime := pod || p.Component == component.Kubelet
 		for _, s := range a.stops {
 			runtime := s.Component == component.Runtime && needsRuntime
 			kubelet := s.Component == component.Kubelet && pod && !a.waits()
-			if starter := runtime || kubelet; starter && !differ(s.Node, p.Node) {
+			// A starter that runs may also keep ending a pod that has started.
+			unaffected := slices.ContainsFunc(c.Started, p.is) && !slices.ContainsFunc(c.Up, s.is)
+			if starter := runtime || kubelet; starter && !differ(s.Node, p.Node) && !unaffected {
 				return true
 			}
 		}

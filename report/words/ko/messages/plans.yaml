@@ -154,3 +154,4 @@
 "Check that %s is this member's latest data. If so, point etcd at it or copy it back. Then start etcd, and the API servers after it.": "%s이(가) 이 멤버의 최신 데이터인지 확인하십시오. 맞다면 etcd가 그곳을 가리키게 하거나 다시 복사하십시오. 그런 다음 etcd를 시작하고, 이어서 API 서버를 시작하십시오."
 "On %s, add %s to the addresses on which it listens, and restart it.": "%s에서 수신 주소에 %s을(를) 추가하고 재시작하십시오."
 "%s on %s listens only on %s, so %s cannot reach it at %s.": "%[2]s의 %[1]s이(가) %[3]s에서만 수신하므로 %[4]s이(가) %[5]s(으)로 연결할 수 없습니다."
+"It gets these SANs too, which the plan adds to kubeadm-config: %s.": "다음 SAN도 추가되며, 계획이 이를 kubeadm-config에도 추가합니다: %s."
