@@ -33,17 +33,17 @@ func running(now *state.Present) (out []cause.Party) {
 	return out
 }
 
-// started returns the components that run although they fail, and the etcd members that systemd runs.
+// started returns the static pods whose containers run although they fail, and the etcd members that systemd runs.
 func (d *Diagnosis) started() (out []cause.Party) {
-	for of, s := range d.now.Components {
-		if s.State == report.PlaneDegraded {
-			out = append(out, cause.Party{Node: of.Node, Component: of.Component})
-		}
-	}
 	for _, n := range d.Engine.Set().Nodes {
 		h, _ := health.OnNode.Get(d.Engine.Ctx(n)) // always there
-		if unit := h.Of(component.Etcd).Service; unit != nil && unit.FileState == "enabled" {
-			out = append(out, cause.Party{Node: n.Name, Component: component.Etcd})
+		for _, name := range component.StaticPods {
+			s := h.Of(name)
+			runs := s.Running() != nil && s.Now().State == health.Failing && !s.Restarting
+			isService := s.Service != nil && s.Service.FileState == "enabled"
+			if runs || isService {
+				out = append(out, cause.Party{Node: n.Name, Component: name})
+			}
 		}
 	}
 	return out
