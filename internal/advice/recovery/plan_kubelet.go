@@ -62,7 +62,7 @@ func (c *cluster) issuerFor(n *node) *node {
 	return c.node(via)
 }
 
-// correctStaticPodPath points the kubelet at the manifests, if the directory that it reads has none.
+// correctStaticPodPath points the kubelet at the manifests, if the directory that it reads does not exist.
 func correctStaticPodPath(c *cluster, n *node, d defect.StaticPodPath) *plan {
 	s := c.settings(n, component.Kubelet).Last("staticPodPath", "pod-manifest-path")
 	if !c.Kubeadm || d.Dir == "" || s == nil || s.Name != "staticPodPath" || s.Value == "" || !plain.MatchString(d.Dir+s.Value) {
